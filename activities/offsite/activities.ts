@@ -1,5 +1,6 @@
 import { getAwsAccess } from '../../config/aws-access.ts';
 import { type CopyDestination, listCopyDestinations } from '../../config/copy-destinations.ts';
+import type { KeyRing } from '../../config/keys/key-ring.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { isCompleteCopy } from '../../contracts/offsite-copies.ts';
 import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
@@ -14,27 +15,23 @@ import type { KubernetesClusters } from '../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { OffsiteActivities, OffsiteCopy, OffsiteCopySummary, OffsiteTarget, OffsiteVolume } from './contract.ts';
 import { copySnapshots, listUnshareablePvcs, type Route, releaseSource, requireOffsite } from './copy-snapshots.ts';
+import { type Destination, openDestination } from './destination.ts';
 import { discardCopies, expireCopies } from './expire-copies.ts';
 import { finishCopy } from './finish-copy.ts';
 import type { LineageMark } from './lineage-marks.ts';
 import { listMarks, readCopiedHistories, writeMarks } from './lineage-marks.ts';
+import { Manifests } from './manifests.ts';
+import { reinstateFiles } from './pinned-files.ts';
 import type { SiteOpener } from './port.ts';
 import { getFinishedBackup, listFinishedBackups, readContent, type SourceCluster } from './source-backup.ts';
-import {
-  type Destination,
-  listCopiedBackups,
-  listCopiedSnapshots,
-  newestFirst,
-  openDestination,
-  readCopies,
-  readManifest,
-} from './stored-copies.ts';
+import { listCopiedSnapshots, newestFirst, readCopies } from './stored-copies.ts';
 
 export interface OffsiteDependencies {
   readonly inventory: Inventory;
   readonly openSite: SiteOpener;
   readonly clusters: KubernetesClusters;
   readonly stores: S3Regions;
+  readonly keys: () => KeyRing | null;
   readonly pace?: ActivityRuntime;
 }
 
@@ -51,6 +48,7 @@ export function createOffsiteActivities({
   openSite,
   clusters,
   stores,
+  keys,
   pace = activityRuntime,
 }: OffsiteDependencies): OffsiteActivities {
   function listDestinations(cluster: string): CopyDestination[] {
@@ -62,7 +60,7 @@ export function createOffsiteActivities({
     const found = listDestinations(cluster).find(
       (one) => one.id === destination && one.policy === (policy ?? one.policy),
     );
-    if (found !== undefined) return openDestination(openSite, found);
+    if (found !== undefined) return openDestination(openSite, found, keys());
     throw new RekindleError('invalid-input', `The inventory has no off-site destination ${destination} for ${cluster}`);
   }
 
@@ -73,19 +71,30 @@ export function createOffsiteActivities({
     );
     const copies: OffsiteCopy[] = [];
     const unread: string[] = [];
+    const tampering: Record<string, string[]> = {};
     await Promise.all(
       destinations.map(async (settings) => {
         try {
-          const found = await readCopies(await openDestination(openSite, settings));
+          const found = await readCopies(await openDestination(openSite, settings, keys()));
           copies.push(...found.copies);
           unread.push(...found.unread.slice(0, maxMessages).map(({ message }) => message));
+          const signs = [
+            ...found.unread.flatMap(({ isForged, message }) => (isForged ? message : [])),
+            ...found.copies.flatMap((copy) => copy.tampering ?? []),
+          ];
+          if (signs.length > 0) tampering[settings.id] = signs.slice(0, maxMessages);
         } catch (error) {
           if (!(error instanceof RekindleError)) throw error;
           unread.push(`off-site destination ${settings.id}: ${error.message}`);
         }
       }),
     );
-    return { destinations: destinations.length, copies: copies.sort(newestFirst), unread };
+    return {
+      destinations: destinations.length,
+      copies: copies.sort(newestFirst),
+      unread,
+      ...(Object.keys(tampering).length > 0 && { tampering }),
+    };
   }
 
   async function openRoute(to: Destination): Promise<Route> {
@@ -114,7 +123,7 @@ export function createOffsiteActivities({
   /** A backup that is past the copies' retention is copied only if it is the newest. */
   async function listUncopied(to: Destination): Promise<string[]> {
     const { cluster, policy, ttlHours } = to.settings;
-    const copied = new Set(await listCopiedBackups(to));
+    const copied = new Set(await new Manifests(to).listBackups());
     return (await listFinishedBackups(openSource(cluster), policy))
       .sort(newestFirst)
       .filter(({ takenAt }, index) => index === 0 || pace.now() - Date.parse(takenAt) < ttlHours * 3_600_000)
@@ -151,7 +160,7 @@ export function createOffsiteActivities({
       ...(completionMinutes && { completionMinutes }),
     };
     try {
-      const route = await openRoute(await openDestination(openSite, settings));
+      const route = await openRoute(await openDestination(openSite, settings, keys()));
       const { to, receiver } = route;
       if (namespaces !== undefined && receiver !== null && settings.shareKmsKeyId === null)
         await requireShareable(route, namespaces);
@@ -192,7 +201,9 @@ export function createOffsiteActivities({
       const all = listDestinations(cluster);
       const wanted = await readMarks(cluster, recoveryId);
       const mark = async (settings: CopyDestination): Promise<string[]> => {
-        const error = await catchFailure(openDestination(openSite, settings).then((to) => writeMarks(to, wanted)));
+        const error = await catchFailure(
+          openDestination(openSite, settings, keys()).then((to) => writeMarks(to, wanted)),
+        );
         // The default bucket is created with the first copy.
         return error instanceof RekindleError && error.code !== 'bucket-missing'
           ? [`${settings.id}: ${error.message}`]
@@ -206,7 +217,8 @@ export function createOffsiteActivities({
     async copyOffsiteSnapshots({ backup, recoveryId, ...place }) {
       const source = openSource(place.cluster);
       const route = await openRoute(await open(place));
-      if ((await readManifest(route.to, backup)) !== null) return { total: 0, pending: 0, failed: 0, failures: [] };
+      if ((await new Manifests(route.to).read(backup)) !== null)
+        return { total: 0, pending: 0, failed: 0, failures: [] };
       const { volumes } = await readContent(source, await getFinishedBackup(source, place.policy, backup));
       return copySnapshots({ ...route, backup, recoveryId }, volumes);
     },
@@ -215,7 +227,7 @@ export function createOffsiteActivities({
     async finishOffsiteCopy({ backup, ...place }) {
       const source = openSource(place.cluster);
       const route = await openRoute(await open(place));
-      if ((await readManifest(route.to, backup)) !== null) return;
+      if ((await new Manifests(route.to).read(backup)) !== null) return;
       await finishCopy(route, source, await getFinishedBackup(source, place.policy, backup));
     },
 
@@ -223,6 +235,9 @@ export function createOffsiteActivities({
     releaseOffsiteSource: async ({ keepsPending, ...place }) => ({
       released: await releaseSource(await openRoute(await open(place)), keepsPending),
     }),
+
+    /** Safe to retry: skips the files whose current version is right. */
+    reinstateOffsiteFiles: async (input) => reinstateFiles(await open(input), input.backup, pace),
 
     /** Safe to retry: deletes what is left. */
     discardOffsiteCopies: async (input) => discardCopies(await open(input), input.recoveryId),
@@ -317,5 +332,6 @@ function summarize(copy: OffsiteCopy): OffsiteCopySummary {
     omittedCount: omitted.filter((one) => !one.notBackedUp).length,
     newestDataAt: new Date(newest).toISOString(),
     isIntact: damage.length === 0,
+    ...(copy.tampering && { isTampered: true }),
   };
 }

@@ -8,6 +8,7 @@ import {
 import {
   type BucketLocationConstraint,
   CreateBucketCommand,
+  type DeleteMarkerEntry,
   DeleteObjectCommand,
   ListObjectVersionsCommand,
   type ListObjectVersionsCommandOutput,
@@ -96,8 +97,8 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
           do {
             const after = { KeyMarker: page?.NextKeyMarker, VersionIdMarker: page?.NextVersionIdMarker };
             page = await s3.send(new ListObjectVersionsCommand({ Bucket, Prefix, ...after }));
-            for (const { Key = '', VersionId = 'null' } of [...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])])
-              found.push({ key: Key, versionId: VersionId });
+            for (const version of page.Versions ?? []) found.push(toObjectVersion(version, version.Size ?? 0));
+            for (const marker of page.DeleteMarkers ?? []) found.push(toObjectVersion(marker, null));
           } while (page.IsTruncated);
           return found;
         }),
@@ -160,4 +161,9 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
         return locks;
       }),
   };
+}
+
+function toObjectVersion(entry: DeleteMarkerEntry, bytes: number | null): ObjectVersion {
+  const { Key: key = '', VersionId: versionId = 'null', IsLatest: isCurrent = false, LastModified } = entry;
+  return { key, versionId, bytes, isCurrent, storedAt: LastModified?.toISOString() ?? '' };
 }

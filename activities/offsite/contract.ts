@@ -16,6 +16,7 @@ import {
   ofCluster,
   recoveryId,
   region,
+  sha256,
   text,
 } from '../runtime/input-fields.ts';
 
@@ -45,7 +46,19 @@ const copiedVolume = z.object({
   kmsKeyId: short.nullable(),
 });
 
-/** Stored at `manifests/<cluster>/<backup>.json` after everything that it names. Without it, a copy is unfinished. */
+const copiedFile = z.object({
+  /** In `<prefix>/backups/<backup>/`. */
+  name: short,
+  bytes: count,
+  /** Manifests of release 0.4.0 and earlier lack these two. */
+  versionId: short.optional(),
+  sha256: sha256.optional(),
+});
+
+/**
+ * Stored at `manifests/<cluster>/<backup>.json` after everything that it names, with an HMAC if there are codec keys. Without it, a copy is
+ * unfinished. Only its first version counts.
+ */
 export const manifestSchema = z.object({
   version: z.literal(1),
   cluster: name,
@@ -60,14 +73,14 @@ export const manifestSchema = z.object({
   source: z.object({ accountId: short, region }),
   /** The namespaces of which the backup has objects. */
   namespaces: z.array(name).max(20_000),
-  /** Names in `<prefix>/backups/<backup>/`. */
-  files: z.array(z.object({ name: short, bytes: count })).max(100),
+  files: z.array(copiedFile).max(100),
   volumes: z.array(copiedVolume).max(20_000),
   /** PVCs in the backup whose data is not in the copy. With `notBackedUp`, it is not in the original either. */
   omitted: z.array(z.object({ ...pvc, reason: short, notBackedUp: z.exactOptional(z.literal(true)) })).max(20_000),
 });
 
 export type OffsiteManifest = Input<typeof manifestSchema>;
+export type CopiedFile = OffsiteManifest['files'][number];
 export type CopiedVolume = OffsiteManifest['volumes'][number];
 
 /** `region`, `bucket` and `prefix` are a Velero `BackupStore`. */
@@ -84,6 +97,8 @@ export interface OffsiteCopy extends OffsiteManifest {
   readonly location: OffsiteLocation;
   /** Files and snapshots of the manifest that are missing or unusable now. Empty if the copy is intact. */
   readonly damage: readonly string[];
+  /** Its files that were hidden or overwritten, and whose own versions remain. Absent if there are none. */
+  readonly tampering?: readonly string[];
 }
 
 /** What a destination knows of a PVC, as `namespace/name`. */
@@ -101,6 +116,7 @@ export interface OffsiteCopySummary
   /** The time of the newest snapshot, or of the backup if it has none. */
   readonly newestDataAt: string;
   readonly isIntact: boolean;
+  readonly isTampered?: true;
 }
 
 export interface OffsiteListing {
@@ -110,6 +126,8 @@ export interface OffsiteListing {
   readonly copies: readonly OffsiteCopySummary[];
   /** Destinations and manifests that could not be read. They may hold more copies. */
   readonly unread: readonly string[];
+  /** What someone else has hidden, overwritten or forged, by destination. Absent if there is nothing. */
+  readonly tampering?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** An off-site snapshot as a restore point of its PVC. */
@@ -182,6 +200,8 @@ export interface OffsiteActivities {
   readOffsiteCopy(
     input: InputOf<'readOffsiteCopy'>,
   ): Promise<OffsiteCopy & { readonly histories?: readonly CopiedHistory[] }>;
+  /** Makes the pinned versions of a copy's files current again, because Velero reads no others. Returns how many it wrote. */
+  reinstateOffsiteFiles(input: InputOf<'reinstateOffsiteFiles'>): Promise<number>;
   /** Tells every destination which data the cluster's recoveries have abandoned. Returns the policies that have copies. */
   markOffsiteCopies(
     input: InputOf<'markOffsiteCopies'>,
@@ -219,5 +239,6 @@ export const offsiteInputs = {
     backup: objectName,
     withHistories: z.exactOptional(z.literal(true)),
   }),
+  reinstateOffsiteFiles: z.strictObject({ ...ofCluster, destination: text, backup: objectName }),
   markOffsiteCopies: z.strictObject({ ...ofCluster, recoveryId }),
 };

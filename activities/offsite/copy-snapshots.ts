@@ -17,9 +17,10 @@ import { readEbsVolumes } from '../kubernetes/lost-volumes/lost-claims.ts';
 import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import type { CopyProgress } from './contract.ts';
+import { callsAtOnce, type Destination } from './destination.ts';
 import type { Site } from './port.ts';
 import type { OmittedVolume, SourceVolume } from './source-backup.ts';
-import { callsAtOnce, type Destination, describeCopy, listCopiedSnapshots, offsiteTags } from './stored-copies.ts';
+import { describeCopy, listCopiedSnapshots, offsiteTags } from './stored-copies.ts';
 
 /** EC2's limit for one destination region of an account. */
 const maxConcurrentCopies = 20;

@@ -4,17 +4,9 @@ import { groupBy } from '../../lib/objects.ts';
 import type { Ec2Snapshot } from '../aws/ec2/port.ts';
 import { folderOf } from '../aws/s3/keys.ts';
 import type { Expiry, OffsiteCopy } from './contract.ts';
-import {
-  callsAtOnce,
-  type Destination,
-  getBackupFolder,
-  getManifestKey,
-  listCopiedSnapshots,
-  newestFirst,
-  offsiteTags,
-  readCopies,
-  readManifest,
-} from './stored-copies.ts';
+import { callsAtOnce, type Destination, getBackupFolder } from './destination.ts';
+import { getManifestKey, Manifests } from './manifests.ts';
+import { listCopiedSnapshots, newestFirst, offsiteTags, readCopies } from './stored-copies.ts';
 
 const hourMs = 3_600_000;
 /** Longer than any run, so that the leftovers of a copy are not those of a running one. */
@@ -90,7 +82,7 @@ export async function discardCopies(to: Destination, recoveryId: string): Promis
   const result = { deleted: 0, kept: [] as string[] };
   for (const [backup, copies] of snapshots) {
     const isOwn = copies.some(({ tags }) => tags[offsiteTags.run] === recoveryId);
-    if (!isOwn || (await readManifest(to, backup)) !== null) continue;
+    if (!isOwn || (await new Manifests(to).read(backup)) !== null) continue;
     const obstacle = await deleteCopy(to, backup, copies);
     if (obstacle === null) result.deleted += 1;
     else result.kept.push(`${backup} (${obstacle})`);

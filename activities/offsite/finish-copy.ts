@@ -1,14 +1,17 @@
+import type { Readable } from 'node:stream';
+import { signRecord } from '../../config/keys/signed-record.ts';
 import { formats } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../lib/concurrency.ts';
 import { requireGzip } from '../../lib/streams.ts';
 import { describeStore } from '../velero/api/stored-backups.ts';
-import { type CopiedVolume, manifestSchema, type OffsiteManifest } from './contract.ts';
+import { type CopiedFile, type CopiedVolume, manifestSchema, type OffsiteManifest } from './contract.ts';
 import { inspectSnapshots, listCopiesBySource, type Route } from './copy-snapshots.ts';
+import { callsAtOnce, getBackupFolder, getLockEnd } from './destination.ts';
+import { getManifestKey } from './manifests.ts';
 import { type FinishedBackup, readContent, type SourceCluster } from './source-backup.ts';
-import { callsAtOnce, getBackupFolder, getManifestKey } from './stored-copies.ts';
+import { computeDigest, listVersionsByKey, withDigest } from './versions.ts';
 
-const dayMs = 86_400_000;
 /** A file of an earlier attempt is kept if its lock ends at most this much earlier. S3 times have a resolution of 1 s. */
 const lockSlackMs = 3_600_000;
 /** EC2 takes at most 200 values in one filter. */
@@ -19,8 +22,7 @@ export async function finishCopy(route: Route, source: SourceCluster, backup: Fi
   const { from, to, pace } = route;
   const { cluster, policy, lockDays } = to.settings;
   const { namespaces, volumes, omitted } = await describeContent(route, source, backup);
-  const lockEnd = () => (lockDays === null ? null : new Date(pace.now() + lockDays * dayMs));
-  const { files, lockEnds } = await copyFiles(route, source, backup, lockEnd());
+  const { files, lockEnds } = await copyFiles(route, source, backup, getLockEnd(to, pace.now()));
   if (lockDays !== null) lockEnds.push(...(await lockSnapshots(route, volumes, lockDays)));
   const manifest: OffsiteManifest = manifestSchema.parse({
     version: formats['offsite-manifest'].current,
@@ -30,13 +32,14 @@ export async function finishCopy(route: Route, source: SourceCluster, backup: Fi
     source: { accountId: from.accountId, region: from.region },
     ...{ namespaces, files, volumes, omitted },
   });
+  const key = getManifestKey(to, backup.backup);
   await to.bucket.objects.putIfAbsent({
     bucket: to.location.bucket,
-    key: getManifestKey(to, backup.backup),
-    body: JSON.stringify(manifest, null, 2),
+    key,
+    body: JSON.stringify(signRecord(to.keys, key, manifest), null, 2),
     contentType: 'application/json',
     metadata: {},
-    lockedUntil: lockEnd(),
+    lockedUntil: getLockEnd(to, pace.now()),
   });
 }
 
@@ -81,7 +84,7 @@ async function copyFiles(
   source: SourceCluster,
   { store, backup }: FinishedBackup,
   lockedUntil: Date | null,
-) {
+): Promise<{ files: CopiedFile[]; lockEnds: number[] }> {
   const [origin, target] = [source.stores.region(store.region), to.bucket.objects];
   const { bucket } = to.location;
   const [fromFolder, toFolder] = [getBackupFolder(store, backup), getBackupFolder(to.location, backup)];
@@ -95,8 +98,14 @@ async function copyFiles(
   const damaged = ({ message }: Error): RekindleError =>
     new RekindleError('velero-file-damaged', `${archive} in ${describeStore(store)} is damaged: ${message}`);
   for (const required of [record, archive]) if (!files.some(({ name }) => name === required)) throw missing(required);
+  const open = async (name: string): Promise<Readable> => {
+    const file = await origin.download(store.bucket, `${fromFolder}${name}`, pace.signal());
+    if (file === null) throw missing(name);
+    return file.body;
+  };
   const earlier = new Map((await target.list(bucket, toFolder, pace.signal())).map((one) => [one.key, one]));
   const lockEnds = lockedUntil === null ? [] : [lockedUntil.getTime()];
+  const digests = new Map<string, string>();
   // Velero lists a backup as soon as its record exists.
   for (const { name, bytes } of files.toSorted(
     (left, right) => Number(left.name === record) - Number(right.name === record),
@@ -105,18 +114,27 @@ async function copyFiles(
     const stored = earlier.get(key);
     const ageMs = pace.now() - Date.parse(stored?.storedAt ?? '');
     if (stored?.bytes === bytes && (lockedUntil === null || ageMs < lockSlackMs)) {
-      if (lockedUntil !== null) lockEnds.push(lockedUntil.getTime() - lockSlackMs - ageMs);
-      continue;
+      digests.set(name, await computeDigest(await open(name)));
+      const copied = await target.download(bucket, key, pace.signal());
+      if (copied !== null && (await computeDigest(copied.body)) === digests.get(name)) {
+        if (lockedUntil !== null) lockEnds.push(lockedUntil.getTime() - lockSlackMs - ageMs);
+        continue;
+      }
     }
     pace.report(`copying ${name} to s3://${bucket}`);
-    const file = await origin.download(store.bucket, `${fromFolder}${name}`, pace.signal());
-    if (file === null) throw missing(name);
+    const original = withDigest(await open(name), (sha256) => digests.set(name, sha256));
     // A copy of a damaged archive would count as the last good one, and let the earlier copies expire.
-    const body = name === archive ? requireGzip(file.body, damaged) : file.body;
+    const body = name === archive ? requireGzip(original, damaged) : original;
     const object = { bucket, key, body, contentType: 'application/octet-stream', metadata: {}, lockedUntil };
-    await target.upload(object, pace.signal()).finally(() => file.body.destroy());
+    await target.upload(object, pace.signal()).finally(() => original.destroy());
   }
-  return { files, lockEnds };
+  const versions = await listVersionsByKey(to, toFolder);
+  const pinned = files.map(({ name, bytes }): CopiedFile => {
+    const current = versions.get(`${toFolder}${name}`)?.find(({ isCurrent }) => isCurrent);
+    if (current?.bytes !== bytes) throw new RekindleError('not-yet', `${name} changed while it was copied`);
+    return { name, bytes, versionId: current.versionId, sha256: digests.get(name) };
+  });
+  return { files: pinned, lockEnds };
 }
 
 const record = 'velero-backup.json';

@@ -5,18 +5,21 @@
 
 import pLimit from 'p-limit';
 import { getManifestFolder } from '../../config/copy-destinations.ts';
+import { signRecord } from '../../config/keys/signed-record.ts';
 import { marks } from '../../contracts/marks.ts';
 import type { Lineage, SavedRecord } from '../../contracts/restore-points/lineage-record.ts';
 import { parseLineage, readLineage } from '../../contracts/restore-points/lineage-record.ts';
 import { formats } from '../../errors/formats.ts';
 import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../lib/concurrency.ts';
-import { groupBy } from '../../lib/objects.ts';
+import { fieldsOf, groupBy } from '../../lib/objects.ts';
 import { s3Uri } from '../aws/s3/keys.ts';
-import type { ObjectInfo } from '../aws/s3/port.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { CopiedHistory, CopiedVolume, OffsiteCopy } from './contract.ts';
-import { callsAtOnce, type Destination, readCopies } from './stored-copies.ts';
+import { callsAtOnce, type Destination, getLockEnd } from './destination.ts';
+import { Manifests, readSignedDocument } from './manifests.ts';
+import { readCopies } from './stored-copies.ts';
+import { findFirstVersion, listVersionsByKey, type PinnedVersion } from './versions.ts';
 
 /** A new PV without a commit may still be reverted. Earlier releases recorded no commit. */
 const uncommittedMs = 86_400_000;
@@ -48,9 +51,17 @@ export async function writeMarks(to: Destination, wanted: readonly LineageMark[]
   const stored = new Set((await listStored(to)).map(({ key }) => key));
   await forEachLimited(wanted, callsAtOnce, async ({ pvc, lineage }) => {
     const key = `${getFolder(to)}${pvc}/${Date.parse(lineage.recordedAt)}.json`;
-    const body = JSON.stringify({ ...lineage, version: formats.lineage.current });
+    const body = JSON.stringify(signRecord(to.keys ?? null, key, { ...lineage, version: formats.lineage.current }));
+    const lockedUntil = getLockEnd(to, Date.now());
     if (!stored.has(key))
-      await to.bucket.objects.putIfAbsent({ bucket, key, body, contentType: 'application/json', metadata: {} });
+      await to.bucket.objects.putIfAbsent({
+        bucket,
+        key,
+        body,
+        contentType: 'application/json',
+        metadata: {},
+        lockedUntil,
+      });
   });
 }
 
@@ -77,17 +88,22 @@ export async function readCopiedHistories(to: Destination, copy: OffsiteCopy): P
     );
   const byPvc = groupBy(points, ({ pvc }) => pvc);
   const pvcs = copy.volumes.filter(({ namespace }) => namespaces.has(namespace)).map(getPvc);
+  const manifests = new Manifests(to);
   return pLimit(callsAtOnce).map(pvcs, async (pvc) => {
     const mark = newest.get(pvc);
-    return { pvc, record: mark === undefined ? {} : await readMark(to, mark), points: byPvc.get(pvc) ?? [] };
+    return { pvc, record: mark === undefined ? {} : await readMark(to, manifests, mark), points: byPvc.get(pvc) ?? [] };
   });
 }
 
 /** A backup that ran during the recovery still has the old volume, so the record counts from when it was stored. */
-async function readMark({ bucket, location }: Destination, { key, storedAt }: ObjectInfo): Promise<SavedRecord> {
-  const text = await catchFailure(bucket.objects.getText(location.bucket, key));
-  if (text instanceof RekindleError) return { problem: text.message };
-  return { ...parseLineage(text ?? '', s3Uri(location.bucket, key)), isConfirmed: true, endedAt: storedAt };
+async function readMark(to: Destination, manifests: Manifests, version: PinnedVersion): Promise<SavedRecord> {
+  const uri = s3Uri(to.location.bucket, version.key);
+  const stored = await catchFailure(readSignedDocument(to, version));
+  if (stored instanceof RekindleError) return { problem: stored.message };
+  const doubt = stored && (await manifests.findDoubt(version, stored.authenticity));
+  if (doubt) return { problem: `${uri} is not trusted: ${doubt}` };
+  const { mac: _mac, ...record } = fieldsOf(stored?.document);
+  return { ...parseLineage(JSON.stringify(record), uri), isConfirmed: true, endedAt: version.storedAt };
 }
 
 function getFolder({ settings }: Destination): string {
@@ -95,7 +111,9 @@ function getFolder({ settings }: Destination): string {
 }
 
 /** The records of each PVC oldest first. */
-async function listStored(to: Destination): Promise<ObjectInfo[]> {
-  const stored = await to.bucket.objects.list(to.location.bucket, getFolder(to));
-  return stored.toSorted((one, other) => one.key.localeCompare(other.key));
+async function listStored(to: Destination): Promise<PinnedVersion[]> {
+  const stored = [...(await listVersionsByKey(to, getFolder(to))).values()].flatMap(
+    (all) => findFirstVersion(all) ?? [],
+  );
+  return stored.sort((one, other) => one.key.localeCompare(other.key));
 }

@@ -16,7 +16,13 @@ export interface CopyRequest {
 
 export interface ObjectVersion {
   readonly key: string;
+  /** `null`, as a string, in a bucket without versioning. */
   readonly versionId: string;
+  /** Null for a delete marker. */
+  readonly bytes: number | null;
+  /** ISO 8601, in whole seconds. S3 sets it, so no writer can choose it. */
+  readonly storedAt: string;
+  readonly isCurrent: boolean;
 }
 
 /** One account and region. Methods throw only `RekindleError` or a cancellation. */
@@ -41,7 +47,7 @@ export interface SiteBucket {
   readonly objects: S3Region;
   /** Private, versioned and with Object Lock. Succeeds if the account has the bucket already. */
   create(): Promise<void>;
-  /** Includes delete markers. */
+  /** The versions of each key are newest first. Delete markers are included, in any position. */
   listVersions(prefix: string): Promise<readonly ObjectVersion[]>;
   /** Permanent. S3 refuses it for a locked version. */
   deleteVersion(version: ObjectVersion): Promise<void>;

@@ -81,6 +81,14 @@ const hostSchema = z.strictObject({
 const bucketsSchema = z.strictObject({
   artefacts: bucketName.describe('Bucket for saved definitions, checkpoints and reports.'),
   artefactsRegion: region.optional().describe('Region of the artefact bucket. Default: the cluster’s region.'),
+  reportLockDays: z
+    .int()
+    .min(1, '1 or more')
+    .max(36_500, 'at most 36500')
+    .optional()
+    .describe(
+      'Lock each report in compliance mode for this many days. The artefact bucket needs S3 Object Lock. Clusters that share it get the longest time.',
+    ),
   etcd: bucketName.optional().describe('Bucket for etcd snapshots.'),
   etcdRegion: region.optional().describe('Region of the etcd bucket. Default: the cluster’s region.'),
   etcdEncryption: z

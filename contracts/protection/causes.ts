@@ -53,6 +53,7 @@ const table = {
   'key-denied': notice,
   'copy-stale': urgent,
   'copy-damaged': urgent,
+  'copy-tampered': urgent,
   'copy-unreadable': urgent,
   'copy-incomplete': notice,
   'restore-refused': urgent,

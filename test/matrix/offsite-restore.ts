@@ -8,7 +8,7 @@ import * as backup from '../../workflows/scenarios/cluster-backup/contract.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
 import { openRecoveryGround, resultOf } from '../worlds/recovery-in-namespace.ts';
-import { offsite } from '../worlds/restores/offsite-world.ts';
+import { offsite, openDestination } from '../worlds/restores/offsite-world.ts';
 import { openPort } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
@@ -63,8 +63,21 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
   };
 }
 
+const intact = restoring('recovered');
+
+/** Velero needs the current version of each file. */
+const tampered: Situation = {
+  ...intact,
+  async prepare(ground, namespace) {
+    const world = await intact.prepare(ground, namespace);
+    await openDestination(ground.sandbox).tamper(namespace);
+    return { ...world, input: { ...world.input, engine: 'velero' } };
+  },
+};
+
 const situations = {
-  offsite: restoring('recovered'),
+  offsite: intact,
+  'offsite-tampered': tampered,
   'offsite-cancelled': restoring('cancelled', 'createVolumeSets+'),
 };
 
@@ -77,6 +90,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   entries: {
     listOffsiteCopies: [{ situation: 'offsite', points: ['after'] }],
     readOffsiteCopy: [{ situation: 'offsite', points: ['after'] }],
+    reinstateOffsiteFiles: [{ situation: 'offsite-tampered' }],
     createVolumeSets: [{ situation: 'offsite' }],
     reserveVolumes: [{ situation: 'offsite' }],
     revertVolumeSets: [{ situation: 'offsite-cancelled' }],

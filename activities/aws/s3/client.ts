@@ -78,14 +78,20 @@ interface ReadObject {
   readonly bucket: string;
   readonly key: string;
   readonly signal?: AbortSignal | undefined;
+  readonly versionId?: string | undefined;
 }
 
 /**
  * Whether a read error means that the object does not exist. If the caller may list only some prefixes, S3 returns
  * `AccessDenied` for a missing object, so a listing decides.
  */
-async function isMissing(client: S3Client, error: unknown, { bucket, key, signal }: ReadObject): Promise<boolean> {
+async function isMissing(
+  client: S3Client,
+  error: unknown,
+  { bucket, key, signal, versionId }: ReadObject,
+): Promise<boolean> {
   const name = awsErrorName(error);
+  if (versionId !== undefined) return name === 'NoSuchVersion' || isNoSuchObject(name);
   if (name !== 'AccessDenied') return isNoSuchObject(name);
   try {
     const listing = new ListObjectsV2Command({ Bucket: bucket, Prefix: key, MaxKeys: 1 });
@@ -238,20 +244,22 @@ class AwsS3Region implements S3Region {
     );
   }
 
-  download(bucket: string, key: string, signal?: AbortSignal): Promise<LargeStoredObject | null> {
+  download(bucket: string, key: string, signal?: AbortSignal, versionId?: string): Promise<LargeStoredObject | null> {
     const about = {
       operation: 'S3 GetObject',
       target: s3Uri(bucket, key),
       region: this.#getRegion(bucket),
       effect: false,
     };
-    return this.#read({ bucket, key, signal }, async (client) => {
-      const answer = await client.send(new GetObjectCommand({ Bucket: bucket, Key: key }), abortOptions(signal));
+    return this.#read({ bucket, key, signal, versionId }, async (client) => {
+      const command = new GetObjectCommand({ Bucket: bucket, Key: key, VersionId: versionId });
+      const answer = await client.send(command, abortOptions(signal));
       const translate = (error: unknown) => (signal?.aborted ? error : translateAwsError(error, about, s3ErrorCodes));
       return {
         body: translateStreamErrors(answer.Body as Readable, translate),
         bytes: answer.ContentLength ?? 0,
         version: answer.ETag ?? '',
+        versionId: answer.VersionId,
         metadata: answer.Metadata ?? {},
       };
     });

@@ -38,6 +38,8 @@ export interface LargeStoredObject {
   readonly bytes: number;
   /** Changes whenever the content changes. */
   readonly version: string;
+  /** Absent in a bucket without versioning. */
+  readonly versionId?: string | undefined;
   readonly metadata?: Readonly<Record<string, string>>;
 }
 
@@ -60,8 +62,8 @@ export interface S3Region {
   getText(bucket: string, key: string, signal?: AbortSignal): Promise<string | null>;
   /** A multipart upload. The object appears only when it is complete. */
   upload(object: LargeObject, signal?: AbortSignal): Promise<void>;
-  /** Null when there is no such object. The stream must be read to its end or destroyed. */
-  download(bucket: string, key: string, signal?: AbortSignal): Promise<LargeStoredObject | null>;
+  /** Null when there is no such object. The stream must be read to its end or destroyed. A `versionId` needs `s3:GetObjectVersion`. */
+  download(bucket: string, key: string, signal?: AbortSignal, versionId?: string): Promise<LargeStoredObject | null>;
   /** In a versioned bucket this adds a delete marker; locked versions remain. */
   remove(bucket: string, key: string): Promise<void>;
   /** All pages, sorted by key. */

@@ -3,7 +3,7 @@ import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { withReportHmac } from '../../../config/keys/report-hmac.ts';
 import { withSignature } from '../../../config/keys/report-signature.ts';
 import { checkFormatVersion, formatMetadata, versionMetadataKey } from '../../../errors/formats.ts';
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { definitionsKey, definitionsPrefix, newestFirst, reportKeys, s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
@@ -26,6 +26,8 @@ export interface S3Dependencies {
   readonly keys?: () => KeyRing | null;
   /** Signs reports. Without it, they have only an HMAC. */
   readonly signingKey?: KeyObject | null;
+  /** For how many days the reports in a bucket are locked. Default: 0. */
+  readonly getLockDays?: (bucket: string) => number;
   readonly pace?: ActivityRuntime;
 }
 
@@ -33,6 +35,7 @@ export function createS3Activities({
   regions,
   keys = () => null,
   signingKey = null,
+  getLockDays = () => 0,
   pace = activityRuntime,
 }: S3Dependencies): S3Activities {
   return {
@@ -102,11 +105,20 @@ export function createS3Activities({
         },
         { key: names.markdown, body: input.markdown, contentType: 'text/markdown; charset=utf-8' },
       ];
-      for (const part of parts) {
-        const metadata = signedMetadata(keys(), part.key, { sha256: sha256Of(part.body) });
-        await bucket.put({ bucket: input.bucket, ...part, metadata });
-      }
-      return { jsonUri: s3Uri(input.bucket, names.json), markdownUri: s3Uri(input.bucket, names.markdown) };
+      const store = async (lockedUntil: Date | null): Promise<void> => {
+        for (const part of parts) {
+          const metadata = signedMetadata(keys(), part.key, { sha256: sha256Of(part.body) });
+          await bucket.put({ bucket: input.bucket, ...part, metadata, ...(lockedUntil && { lockedUntil }) });
+        }
+      };
+      const saved = { jsonUri: s3Uri(input.bucket, names.json), markdownUri: s3Uri(input.bucket, names.markdown) };
+      const days = getLockDays(input.bucket);
+      const failure = await catchFailure(store(days > 0 ? new Date(pace.now() + days * 86_400_000) : null));
+      if (!(failure instanceof RekindleError)) return saved;
+      if (days === 0 || failure.retryable) throw failure;
+      // A report without a lock is better than none.
+      await store(null);
+      return { ...saved, lockProblem: failure.message };
     },
   };
 }

@@ -46,6 +46,8 @@ export interface ReadDefinitionsResult {
 export interface SavedReport {
   readonly jsonUri: string;
   readonly markdownUri: string;
+  /** Why it was stored without the lock that the inventory asks for. */
+  readonly lockProblem?: string;
 }
 
 /** The method names are Temporal activity types. */

@@ -32,7 +32,7 @@ export function s3Requests({ operation, path, query, headers }: S3Call, accountI
   const prefix = query.get('prefix');
   const context = { 'aws:ResourceAccount': accountId, ...(prefix !== null && { 's3:prefix': prefix }) };
   const locked = headers['x-amz-object-lock-mode'] !== undefined;
-  const name = operation === 'DeleteObject' && query.has('versionId') ? 'DeleteObjectVersion' : operation;
+  const name = /^(Get|Delete)Object$/.test(operation) && query.has('versionId') ? `${operation}Version` : operation;
   const implied = [
     ...(locked ? ['PutObjectRetention'] : []),
     ...(headers['x-amz-bucket-object-lock-enabled'] === 'true'

@@ -1,5 +1,6 @@
 /** `prod` is copied to the region and account of `dr`. Then its region answers nothing, and its snapshots and bucket are deleted. */
 
+import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
@@ -21,7 +22,7 @@ import { approveWhenAsked } from '../../matrix/approve.ts';
 import { startFailoverClusters } from '../../worlds/failover-stacks.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { offsite } from '../../worlds/restores/offsite-world.ts';
+import { offsite, offsiteBucket, openDestination } from '../../worlds/restores/offsite-world.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { ownSandbox } from '../own-sandbox.ts';
@@ -97,7 +98,7 @@ beforeAll(async () => {
   dr = await openCluster(sandbox.context, 'dr');
   const backups = {
     [database]: { namespaces: [database], copies: [offsite] },
-    [rolledBack]: { namespaces: [rolledBack], copies: [offsite] },
+    [rolledBack]: { namespaces: [rolledBack], copies: [{ ...offsite, lockDays: 7 }] },
     [files]: { namespaces: [files], copies: [offsite] },
   };
   const configured = withInventory(sandbox, 'offsite', (inventory) => ({
@@ -158,6 +159,30 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
       ({ accessKeyId, action }) => accessKeyId !== standbyVeleroKeyId || !/^(Put|Delete)Object$/.test(action),
     );
     expect(calls.filter(({ denied }) => denied !== undefined)).toEqual([]);
+  });
+
+  // The remaining tests restore from these versions too.
+  it('every file of the bucket can be hidden or overwritten, and the rows still come back', async () => {
+    expect(await openDestination(sandbox).tamper()).toBeGreaterThan(30);
+    const { result, log } = await restore(database, { namespaceMapping: { [database]: `${database}-attacked` } });
+    expect(result, log).toMatchObject({ status: 'recovered' });
+    expect(log).toContain('Files of this copy were hidden or overwritten');
+    expect(await readOrders(connect('dr', `${database}-attacked`))).toEqual(newer);
+  });
+
+  it('a forged newer manifest is not used', async () => {
+    const { s3, listFiles } = openDestination(sandbox);
+    const [snapshot] = await dr.cloud.snapshots({ 'tag:rekindle.io/backup-policy': files });
+    const name = snapshot.Tags.find(({ Key }) => Key === 'rekindle.io/offsite-backup').Value;
+    const { Key, VersionId } = (await listFiles(name)).at(-1);
+    const { Body } = await s3.send(new GetObjectCommand({ Bucket: offsiteBucket, Key, VersionId }));
+    const forged = { ...JSON.parse(await Body.transformToString()), backup: 'forged', takenAt: new Date() };
+    const target = { Bucket: offsiteBucket, Key: 'manifests/prod/forged.json' };
+    const stored = await s3.send(new PutObjectCommand({ ...target, Body: JSON.stringify(forged) }));
+    const { report, log } = await restore(files, { dryRun: true });
+    expect(report.plan?.summary, log).toContain(name);
+    expect(log).toMatch(/forged\.json is not trusted/);
+    await s3.send(new DeleteObjectCommand({ ...target, VersionId: stored.VersionId }));
   });
 
   it('rows that a rollback discarded do not come back with the newest copy', async () => {

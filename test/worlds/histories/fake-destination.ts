@@ -1,7 +1,9 @@
 /** An off-site destination in memory, which the product's own code marks and reads. A copy has the ID of its snapshot. */
+
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { listMarks, readCopiedHistories, writeMarks } from '../../../activities/offsite/lineage-marks.ts';
 import { describeCopy, offsiteTags, readCopies } from '../../../activities/offsite/stored-copies.ts';
+import { asUnversionedBucket } from '../../adapters/unversioned-bucket.ts';
 
 export class FakeDestination {
   readonly objects = new Map();
@@ -11,15 +13,13 @@ export class FakeDestination {
     settings: { cluster: 'prod' },
     location: { bucket: 'copies', prefix: 'velero/prod' },
     site: { ec2: { snapshots: async () => this.#snapshots } },
-    bucket: {
-      objects: {
-        getText: async (_bucket, key) => this.objects.get(key)?.body ?? null,
-        list: async (_bucket, prefix) => [...this.objects.values()].filter(({ key }) => key.startsWith(prefix)),
-        putIfAbsent: async ({ key, body }) => {
-          if (!this.objects.has(key)) this.objects.set(key, { key, body, storedAt: new Date().toISOString() });
-        },
+    bucket: asUnversionedBucket('copies', {
+      getText: async (_bucket, key) => this.objects.get(key)?.body ?? null,
+      list: async (_bucket, prefix) => [...this.objects.values()].filter(({ key }) => key.startsWith(prefix)),
+      putIfAbsent: async ({ key, body }) => {
+        if (!this.objects.has(key)) this.objects.set(key, { key, body, storedAt: new Date().toISOString() });
       },
-    },
+    }),
   };
 
   constructor(source) {

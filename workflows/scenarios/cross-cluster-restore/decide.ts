@@ -87,6 +87,9 @@ export function decide(
         offsite: {
           destination: offsite.location.destination,
           skippedCopies: listSkippedCopies(input, offsite, verdict.work.backup).length + offsite.unread.length,
+          ...(offsite.copies.some((one) => one.backup === verdict.work.backup && one.isTampered) && {
+            tamperedCopyOf: fromCluster,
+          }),
         },
       }),
       moves,

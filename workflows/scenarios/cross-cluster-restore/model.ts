@@ -106,7 +106,7 @@ export interface OffsiteFacts {
   /** Null if none has a finished copy. */
   readonly location: OffsiteLocation | null;
   /** The finished copies in that location, newest data first. */
-  readonly copies: readonly Pick<OffsiteCopySummary, 'backup' | 'takenAt' | 'copiedAt'>[];
+  readonly copies: readonly Pick<OffsiteCopySummary, 'backup' | 'takenAt' | 'copiedAt' | 'isTampered'>[];
   /** By backup: what its copy lacks of the selection. */
   readonly damaged: Readonly<Record<string, string>>;
   /** Destinations and manifests that could not be read. */
@@ -128,7 +128,12 @@ export type CrossPlanData =
         readonly credential: { readonly secret: string; readonly key: string } | null;
       };
       /** Present if `location` holds off-site copies. Counts the newer copies that are incomplete or unreadable. */
-      readonly offsite?: { readonly destination: string; readonly skippedCopies: number };
+      readonly offsite?: {
+        readonly destination: string;
+        readonly skippedCopies: number;
+        /** Set if the copy's files are hidden or overwritten: its source cluster. */
+        readonly tamperedCopyOf?: string;
+      };
       /** Only in plans of earlier releases: volumes in mapped zones, which now have reserved PVs. */
       readonly moves: readonly VolumeMove[];
       /** EBS snapshots that the source's account shares with the target's during the recovery. */

@@ -40,7 +40,12 @@ export async function assessCopies(input: Selection, source: BackupStoreFacts): 
       return damage.length === 0 ? [] : [[name, damage.slice(0, maxNamed).join(', ')] as const];
     }),
   );
-  const copies = here.map(({ backup: name, takenAt, copiedAt }) => ({ backup: name, takenAt, copiedAt }));
+  const copies = here.map(({ backup: name, takenAt, copiedAt, isTampered }) => ({
+    backup: name,
+    takenAt,
+    copiedAt,
+    ...(isTampered && { isTampered }),
+  }));
   return { destinations, location, copies, damaged: Object.fromEntries(findings.flat()), unread: listing.unread };
 }
 
@@ -197,6 +202,9 @@ export function describeCopy(
     summary: `${draft.summary}. The backup is the off-site copy of ${input.fromCluster} in ${location?.region}, account ${location?.accountId}. Left to do afterwards: ${listRemainingTasks(input, survey?.heldBack !== undefined).join('; ')}`,
     warnings: [
       `Reads s3://${location?.bucket}/${location?.prefix}${copied}. Row counts are not compared with the baselines of ${input.fromCluster}, which are in its own bucket`,
+      ...(copy?.isTampered
+        ? ['Files of this copy were hidden or overwritten. The versions that its manifest pins are used']
+        : []),
       ...notes.flatMap(([title, list]) => (list === '' ? [] : `${title}: ${list}`)),
       ...draft.warnings,
     ],

@@ -19,6 +19,8 @@ export const limits = {
   /** Pods have their grace period, and a Job that uses a PVC runs to its end. */
   quiet: 600,
   database: 180,
+  /** To read and write the files of one backup. */
+  files: 1_800,
 } as const;
 
 const margin = 30;
@@ -28,6 +30,7 @@ export const { readBackupStore, readBackupPolicy } = proxyReads<InventoryActivit
 export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
   proxyReads<BackupStoreActivities>(reading);
 export const { listOffsiteCopies, readOffsiteCopy, readOffsiteTargets } = proxyReads<OffsiteActivities>(surveying);
+export const { reinstateOffsiteFiles } = proxyActivities<OffsiteActivities>(waiting(limits.files));
 export const { surveyStoredBackup, placeLiveWorkloads } = proxyReads<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);

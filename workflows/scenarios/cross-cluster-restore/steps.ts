@@ -7,6 +7,7 @@ import {
   limits,
   promoteNeutralised,
   recordHeldBack,
+  reinstateOffsiteFiles,
   removeReadOnlyLocation,
   waitBackupSynced,
 } from './proxies.ts';
@@ -33,6 +34,29 @@ export function prepareNeutralisation(
     });
   }
   return result;
+}
+
+/** Velero reads only the current version of a file. */
+export function reinstateFiles({
+  restore: { backup },
+  location,
+  offsite,
+}: CrossPlanData & { kind: 'restore' }): Step[] {
+  if (offsite?.tamperedCopyOf === undefined) return [];
+  const input = { cluster: offsite.tamperedCopyOf, destination: offsite.destination, backup };
+  return [
+    {
+      id: 'reinstate-files',
+      label: 'Reinstate the files',
+      title: 'Write the pinned versions of the backup’s files again, so that Velero can read them',
+      target: `Backup ${backup} in s3://${location.store.bucket}`,
+      effect: 'create',
+      expectedSeconds: 10,
+      skippable: false,
+      undo: null,
+      run: async () => `${plural(await reinstateOffsiteFiles(input), 'file')} written`,
+    },
+  ];
 }
 
 /** Makes the source's backup available to the target's Velero. */

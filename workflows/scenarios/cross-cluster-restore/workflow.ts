@@ -30,7 +30,7 @@ import {
 import { toMovedSet } from './move-volumes.ts';
 import { outlinePlan } from './outline.ts';
 import { sharingSteps } from './share-snapshots.ts';
-import { locationSteps, prepareNeutralisation, promoteRestore } from './steps.ts';
+import { locationSteps, prepareNeutralisation, promoteRestore, reinstateFiles } from './steps.ts';
 import { verify } from './verify.ts';
 
 /** Restores another cluster's backup without its side effects, promotes that restore, or moves a running application. */
@@ -86,7 +86,7 @@ function restoreBackup(
   context: ScenarioContext,
 ): Step[] {
   return [
-    ...(needsVelero(plan.restore) ? locationSteps(plan, context) : []),
+    ...(needsVelero(plan.restore) ? [...reinstateFiles(plan), ...locationSteps(plan, context)] : []),
     ...prepareNeutralisation(plan, context),
     ...sharingSteps(plan, context),
     ...listRestoreSteps(plan.restore, state, context, plan.moves.map(toMovedSet)),

@@ -43,7 +43,7 @@ function checkSeries(
   { cluster, name, seen }: NamespaceScope,
   isOverdue: (at: string) => boolean,
 ): Answer[] {
-  const { policy, destination, error, damage, uncopied, omitted } = series;
+  const { policy, destination, error, damage, tampering, uncopied, omitted } = series;
   const command = formatPolicyRun(cluster, policy);
   const explain = (code: Cause['code'], summary: string, next: string): Answer =>
     problem('partly', { code, subject: destination, summary }, { next, command, scenario: 'cluster-backup' });
@@ -62,6 +62,13 @@ function checkSeries(
     answers.push(
       explain('copy-damaged', summary, 'Find out what changed the copy, then run the policy for a new one.'),
     );
+  }
+  if (tampering !== undefined) {
+    const summary = `the off-site copies in ${destination} were tampered with`;
+    const next =
+      'Revoke the credentials that wrote to the bucket, then delete the added versions as docs/ransomware.md describes. Restores use the original versions meanwhile.';
+    const answer = problem('partly', { code: 'copy-tampered', subject: destination, summary }, { next });
+    answers.push({ ...answer, detail: `${summary}: ${tampering.join('; ')}` });
   }
   if (uncopied !== undefined && isOverdue(uncopied.finishedAt)) {
     const summary = `the off-site copies in ${destination} are stale: Backup ${uncopied.backup} finished at ${formatTime(uncopied.finishedAt)}, and neither it nor a later one was copied`;

@@ -201,6 +201,8 @@ export interface CopySeries {
   readonly error?: string;
   /** What is wrong with the newest copy. */
   readonly damage?: readonly string[];
+  /** What someone else has hidden, overwritten or forged in the destination. */
+  readonly tampering?: readonly string[];
   /** The oldest finished backup that is newer than the newest copy. */
   readonly uncopied?: { readonly backup: string; readonly finishedAt: string };
   /** The PVCs whose data is in the backup but not in its copy. */

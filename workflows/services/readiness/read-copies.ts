@@ -85,7 +85,7 @@ function describeSeries(
   destination: string,
   copies: readonly OffsiteCopy[],
   backups: readonly CheckedBackup[],
-  { unread }: OffsiteListing,
+  { unread, tampering: { [destination]: tampering } = {} }: OffsiteListing,
 ): Omit<CopySeries, 'policy' | 'destination'> {
   const error = unread.find((message) => message.startsWith(`off-site destination ${destination}: `));
   if (error !== undefined) return { error, omitted: [] };
@@ -101,6 +101,7 @@ function describeSeries(
   const finishedAt = oldest?.completedAt ?? oldest?.startedAt;
   return {
     ...(damage.length > 0 && { damage }),
+    ...(tampering && { tampering: tampering.slice(0, maxDamageLines) }),
     ...(oldest && finishedAt && { uncopied: { backup: oldest.name, finishedAt } }),
     omitted: (newest?.omitted ?? []).flatMap(({ namespace, claim, reason, notBackedUp }) =>
       notBackedUp ? [] : { claim: `${namespace}/${claim}`, reason },

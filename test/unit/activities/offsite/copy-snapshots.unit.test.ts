@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import type { Ec2Snapshot, SnapshotQuery } from '../../../../activities/aws/ec2/port.ts';
 import { type CopyJob, copySnapshots, releaseSource } from '../../../../activities/offsite/copy-snapshots.ts';
+import type { Destination } from '../../../../activities/offsite/destination.ts';
 import type { CopyRequest, Site } from '../../../../activities/offsite/port.ts';
 import type { SourceVolume } from '../../../../activities/offsite/source-backup.ts';
-import { type Destination, describeCopy, offsiteTags } from '../../../../activities/offsite/stored-copies.ts';
+import { describeCopy, offsiteTags } from '../../../../activities/offsite/stored-copies.ts';
 
 interface Behaviour {
   /** Copies that the destination accepts at once. */

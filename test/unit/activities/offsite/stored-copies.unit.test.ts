@@ -1,10 +1,7 @@
 import { expect, it } from 'vitest';
-import {
-  type Destination,
-  describeCopy,
-  offsiteTags,
-  readCopies,
-} from '../../../../activities/offsite/stored-copies.ts';
+import type { Destination } from '../../../../activities/offsite/destination.ts';
+import { describeCopy, offsiteTags, readCopies } from '../../../../activities/offsite/stored-copies.ts';
+import { asUnversionedBucket } from '../../../adapters/unversioned-bucket.ts';
 
 const manifest = {
   version: 1,
@@ -39,7 +36,7 @@ function read(body: string, { bytes = 10, state = 'completed' } = {}) {
   return readCopies({
     settings: { cluster: 'prod' },
     location: { bucket: 'copies', prefix: 'velero/prod' },
-    bucket: { objects },
+    bucket: asUnversionedBucket('copies', objects),
     site: { ec2: { snapshots: async () => [snapshot] } },
   } as unknown as Destination);
 }
