@@ -136,8 +136,14 @@ export const toleratedSkewMs = 5_000;
 /** Bounds the search for rounds, which is quadratic. */
 const maxRounds = 200;
 
+/** The snapshots of one Velero backup belong together, however far apart they were taken. */
 function getDistance(left: RestorePoint, right: RestorePoint): number {
   return left.backup !== null && left.backup === right.backup ? 0 : Math.abs(timeOf(left) - timeOf(right));
+}
+
+export function measureSkewMs(points: readonly RestorePoint[]): number {
+  const times = points.map(timeOf);
+  return times.length === 0 ? 0 : Math.max(...times) - Math.min(...times);
 }
 
 function findNearest<Point extends RestorePoint>(to: RestorePoint, points: readonly Point[]): Point | undefined {
@@ -166,7 +172,7 @@ export function* listRounds<Point extends RestorePoint>(lists: readonly (readonl
     const isMutual = (one: Point) =>
       lists.every((list, at) => one === points[at] || findNearest(one, list) === points[at]);
     if (points.length < lists.length || !points.every(isMutual)) continue;
-    yield { points, skewMs: Math.max(...points.flatMap((one) => points.map((other) => getDistance(one, other)))) };
+    yield { points, skewMs: measureSkewMs(points) };
   }
 }
 

@@ -17,12 +17,13 @@ import {
   listPassedOver,
   listRestOfRound,
   listUnconfirmed,
+  measureSkewMs,
   rankRestorePoints,
   selectRestorePoints,
   toleratedSkewMs,
 } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { formatTime } from '../../../lib/text.ts';
+import { duration, formatTime } from '../../../lib/text.ts';
 import type { VolumeHistory } from './volume-history.ts';
 
 export interface PvcInBackup extends VolumeHistory {
@@ -114,10 +115,23 @@ function chooseForSet(set: readonly PvcInBackup[], policy: SnapshotPolicy): [str
   const pvcs = set.map((pvc) => ({ pvc, history: listHistory(pvc, policy.asOf) }));
   const { choices, skewMs } = selectRestorePoints(pvcs.map(({ history }) => history));
   const isSkewed = (skewMs ?? Infinity) > toleratedSkewMs;
+  const points = set.map(({ saved }, index) => (policy.prefersNewest ? choices[index]?.chosen : null) ?? saved);
+  const isOfBackup = set.every(({ saved }, index) => points[index] === saved);
   return pvcs.map(({ pvc, history }, index) => {
-    const point = (policy.prefersNewest ? choices[index]?.chosen : null) ?? pvc.saved;
-    return [pvc.path, describeChoice(pvc, history, { point, isSkewed }, policy)];
+    const choice = describeChoice(pvc, history, { point: points[index] ?? null, isSkewed }, policy);
+    const skew = isOfBackup && index === 0 ? describeSkewInBackup(set) : [];
+    return [pvc.path, { ...choice, warnings: [...choice.warnings, ...skew] }];
   });
+}
+
+/** Velero takes snapshots one after another, and only EC2 has their real times. It needs no approval: it is the backup's own data. */
+export function describeSkewInBackup(set: readonly Pick<PvcInBackup, 'saved' | 'candidates'>[]): string[] {
+  const skewMs = measureSkewMs(set.flatMap(({ saved, candidates }) => candidates.filter(({ id }) => id === saved?.id)));
+  if (skewMs <= toleratedSkewMs) return [];
+  const apart = duration(Math.round(skewMs / 1000));
+  return [
+    `the snapshots of the pod's PVCs were taken ${apart} apart, so their data may be inconsistent unless a backup hook stopped the writes`,
+  ];
 }
 
 /** The backup's own data comes first. */

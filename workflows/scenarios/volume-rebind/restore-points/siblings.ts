@@ -5,6 +5,7 @@ import { epoch, timeOf } from '../../../../contracts/restore-points/lineage.ts';
 import type { Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { listRounds, rankRestorePoints, toleratedSkewMs } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
+import { flags } from '../../../engine/flags.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseExistingVolume } from '../ebs/choose-source.ts';
@@ -163,7 +164,9 @@ export function findGaps(
     return [...gaps, { key: 'no-round', message }];
   }
   const members = [...round.others].map(([claim, point]) => `${describe(point)} of ${claim}`).join(', ');
-  if (round.skewMs > toleratedSkewMs) {
+  const isOfOneBackup =
+    chosen.backup !== null && [...round.others.values()].every((one) => one.backup === chosen.backup);
+  if (round.skewMs > toleratedSkewMs && (!isOfOneBackup || flags.measuresSkewWithinBackup.isOn())) {
     const message = `${describe(chosen)} and ${members} were taken ${formatAge(Math.round(round.skewMs / 1000))} apart, so the PVCs of the pod may be inconsistent`;
     gaps.push({ key: 'skew', message });
   }

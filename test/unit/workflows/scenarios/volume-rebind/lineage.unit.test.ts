@@ -227,10 +227,13 @@ describe('two PVCs of one pod', () => {
     expect(sequential).toEqual(concurrent);
   });
 
-  it('are of one round if one Velero backup took them', () => {
+  it.each([
+    [2, undefined],
+    [1_200, expect.stringContaining('were taken 20 min apart')],
+  ])('are of one round if one Velero backup took them %i s apart, and keep their real times', (seconds, approval) => {
     const data = onEbs('vol-01', [taken('data', 0, { veleroBackup: 'nightly' })]);
-    const wal = onEbs('vol-0a', [taken('wal', 1_200, { veleroBackup: 'nightly', volumeId: 'vol-0a' })]);
-    expect(plan(beside(data, 'wal-db-0', wal)).approval).toBeUndefined();
+    const wal = onEbs('vol-0a', [taken('wal', seconds, { veleroBackup: 'nightly', volumeId: 'vol-0a' })]);
+    expect(plan(beside(data, 'wal-db-0', wal)).approval).toEqual(approval);
   });
 
   it('need approval if the other one is alive, has no snapshot, or was not read', () => {
