@@ -65,6 +65,10 @@ export interface CatalogueEntry {
   readonly provesRestoreOf?: 'namespaces' | 'pvc';
   /** On the command line: `backup` defaults to `latest`, and `clusterField` and `cluster` default to each other. */
   readonly defaults?: { readonly latestBackup?: true; readonly clusterField?: string };
+  /** Audit evidence lists its last pass for each target. */
+  readonly isRestoreTest?: true;
+  /** With this input it leaves production's data readable, so only an `admin` may start it through the server. */
+  exposesData?(input: object): boolean;
   /** The command that starts it as an undo, if that is not `rekindle start`. */
   formatUndoCommand?(input: NextAction['input']): string;
 }
@@ -199,6 +203,18 @@ const entries = {
     secondCluster: 'destination',
     defaultsToAllNamespaces: true,
     provesRestoreOf: 'namespaces',
+  },
+  'restore-test': {
+    summary: 'Restore snapshots into a scratch namespace, start only the database, check it, and delete it',
+    kind: 'check',
+    priority: 5,
+    givesWay: 'cancel',
+    permissions: ['restore-test', 'claim-staging', 'consistency-check', 'cluster-backup'],
+    result: { ...checkWords, namesTarget: true },
+    plan: { noProblem: 'No known failure: this is a test', noDowntime: 'None' },
+    provesRestoreOf: 'pvc',
+    isRestoreTest: true,
+    exposesData: (input) => 'keepSeconds' in input,
   },
   'consistency-check': {
     summary: 'Check the integrity of databases and services, optionally against a baseline',

@@ -22,6 +22,8 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
   ],
   'rekindle.io/recovery': ['Annotation, label or AWS tag', 'ID of the recovery that created or changed the resource.'],
   'rekindle.io/workflow-id': ['Annotation or AWS tag', 'Workflow ID of that recovery.'],
+  'rekindle.io/restore-test': ['Label of a scratch namespace and its pods', 'They belong to a restore test.'],
+  'rekindle.io/expires-at': ['Annotation of a scratch namespace', 'From then on, any restore test may delete it.'],
   'rekindle.io/changed-by': ['Annotation', 'The restore that updated an existing object.'],
   'rekindle.io/hold': [
     'Annotation of a paused workload or controller, finalizer of a stopped pod, node affinity of a PV that is about to move',

@@ -1,7 +1,9 @@
 /** The history of an earlier release's run, as data. See docs/decisions/migrate-open-runs.md. */
+
 import { leaseWorkflowType } from './lease/contract.ts';
 import { notificationsWorkflowType } from './notifications/contract.ts';
 import { findingsWorkflowType } from './protection/tracking.ts';
+import { expiryWorkflowType } from './restore-test.ts';
 
 /** The workflows whose steps include those of the volume state machine. */
 const volumeWorkflowTypes: readonly string[] = [
@@ -30,9 +32,11 @@ export function getHistoryMarker(workflowType: string): string {
   return isChanged ? 'history-version-4' : 'history-version-3';
 }
 
-/** The lease, the notifications and the findings plan nothing, and their histories replay in every release. */
+/** The lease, the notifications, the findings and the expiry of a copy plan nothing, and their histories replay in every release. */
 export function isMigratable(workflowType: string): boolean {
-  return ![leaseWorkflowType, notificationsWorkflowType, findingsWorkflowType].includes(workflowType);
+  return ![leaseWorkflowType, notificationsWorkflowType, findingsWorkflowType, expiryWorkflowType].includes(
+    workflowType,
+  );
 }
 
 /** The worker sets this header when it loads a run. Temporal never stores it. */

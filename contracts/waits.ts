@@ -71,6 +71,7 @@ export const waits = {
   deletion: { code: 'not-yet' },
   crd: { code: 'not-yet' },
   staging: { code: 'not-yet' },
+  'test-copy': { code: 'not-yet' },
 
   // Other runs
   'cancelled-run': { code: 'not-yet' },

@@ -28,6 +28,7 @@ import { changeInputs } from '../activities/restore/changes/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
 import { finishInputs } from '../activities/restore/finish/contract.ts';
+import { restoreTestInputs } from '../activities/restore-tests/contract.ts';
 import { type InputSchemas, withCheckedInputs } from '../activities/runtime/checked-inputs.ts';
 import { checkpointInputs } from '../activities/storage/checkpoints/contract.ts';
 import { configurationInputs } from '../activities/storage/config-archives/contract.ts';
@@ -72,6 +73,7 @@ export const activityInputs = {
   backupTools: backupToolInputs,
   kasten: kastenInputs,
   staging: stagingInputs,
+  restoreTests: restoreTestInputs,
   kastenRestores: kastenRestoreInputs,
   backups: backupInputs,
   followUps: followUpInputs,

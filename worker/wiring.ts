@@ -39,6 +39,7 @@ import { outbox } from '../activities/notifications/client.ts';
 import { createFindingsActivities } from '../activities/notifications/findings/activities.ts';
 import { createOffsiteActivities } from '../activities/offsite/activities.ts';
 import { connectSites } from '../activities/offsite/client.ts';
+import { withPinnedFiles } from '../activities/offsite/pinned-files.ts';
 import { createOperatorActivities } from '../activities/operators/activities.ts';
 import type { IdentitySources } from '../activities/operators/cloudnative-pg/archive-identity.ts';
 import { createProtectionActivities } from '../activities/protection/activities.ts';
@@ -46,6 +47,7 @@ import { createRestoreActivities } from '../activities/restore/activities.ts';
 import { tarArchives } from '../activities/restore/archive/client.ts';
 import { BackupContentCache } from '../activities/restore/archive/read-tarball.ts';
 import { createBackupStoreActivities } from '../activities/restore/cross-cluster/activities.ts';
+import { createRestoreTestActivities } from '../activities/restore-tests/activities.ts';
 import { createCheckpointActivities } from '../activities/storage/checkpoints/activities.ts';
 import { createConfigurationActivities } from '../activities/storage/config-archives/activities.ts';
 import { ageFiles } from '../activities/storage/config-archives/client.ts';
@@ -59,7 +61,7 @@ import { createBucketReader } from '../activities/velero/api/stored-backups.ts';
 import { createBackupActivities } from '../activities/velero/backup/activities.ts';
 import { createFollowUpActivities } from '../activities/velero/follow-up/activities.ts';
 import { createVolumeSetActivities } from '../activities/volume-sets/activities.ts';
-import { createStagingActivities } from '../activities/volume-staging/activities.ts';
+import { createStagingActivities, type StagingDependencies } from '../activities/volume-staging/activities.ts';
 import { getAwsAccess, getAwsClusterName } from '../config/aws-access.ts';
 import { ageIdentities } from '../config/keys/age-identities.ts';
 import { readKeyFile } from '../config/keys/key-file.ts';
@@ -99,7 +101,8 @@ export function createAllActivities(
   };
   const clusters = connectClusters(clusterAddresses(inventory));
   const aws = connectAws(inventory);
-  const artefacts = isReadOnly ? keepWritesInMemory(aws.s3) : aws.s3;
+  const offsite = { inventory, keys, openSite: connectSites(inventory.aws.s3ForcePathStyle) };
+  const artefacts = withPinnedFiles(isReadOnly ? keepWritesInMemory(aws.s3) : aws.s3, offsite);
   const { ec2: volumes, machines } = withAccountCheck({ ...aws, clusters, inventory });
   const files = { ...httpSignedFiles(), ...(isReadOnly && { openInBucket: createBucketReader(artefacts) }) };
   const tolerantClient = createTolerantClient(client);
@@ -156,6 +159,13 @@ export function createAllActivities(
   const zonalShifts = createZonalShiftActivities({ clusters: connectZonalShifts(inventory) });
   const zones = createZoneActivities({ ...nodeGroups, ec2: volumes, nodeCloudOf });
   const resolveNamespaces = createNamespaceResolver({ inventory, clusters, regions: artefacts });
+  const staging: StagingDependencies = {
+    clusters,
+    settings(cluster) {
+      const { velero, drills } = ownValue(inventory.clusters, cluster) ?? {};
+      return { veleroNamespace: velero?.namespace ?? 'velero', image: drills?.probeImage ?? defaultProbeImage };
+    },
+  };
   const systems = {
     inventory: createInventoryActivities({
       inventory,
@@ -201,12 +211,7 @@ export function createAllActivities(
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines, operatorsOf }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     findings: createFindingsActivities({ inventory, client, outbox }),
-    offsite: createOffsiteActivities({
-      inventory,
-      clusters,
-      stores: artefacts,
-      openSite: connectSites(inventory.aws.s3ForcePathStyle),
-    }),
+    offsite: createOffsiteActivities({ ...offsite, clusters, stores: artefacts }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
     zonalShifts,
@@ -249,13 +254,8 @@ export function createAllActivities(
       keys,
     }),
     backupTools: createBackupToolActivities({ clusters }),
-    staging: createStagingActivities({
-      clusters,
-      settings(cluster) {
-        const { velero, drills } = ownValue(inventory.clusters, cluster) ?? {};
-        return { veleroNamespace: velero?.namespace ?? 'velero', image: drills?.probeImage ?? defaultProbeImage };
-      },
-    }),
+    staging: createStagingActivities(staging),
+    restoreTests: createRestoreTestActivities({ ...staging, ec2: volumes, checksOf: databases.checksOf }),
     kasten: createKastenActivities({ clusters }),
     kastenRestores: createKastenRestoreActivities(restoring),
     backups: createBackupActivities({ clusters, files, keys }),
@@ -275,6 +275,13 @@ export function createAllActivities(
     }),
     s3: createS3Activities({
       ...{ regions: artefacts, keys },
+      getLockDays: (bucket) =>
+        Math.max(
+          0,
+          ...Object.values(inventory.clusters).map(({ buckets }) =>
+            buckets.artefacts === bucket ? (buckets.reportLockDays ?? 0) : 0,
+          ),
+        ),
       signingKey: inventory.reports === undefined ? null : readSigningKey(inventory.reports.signingKeyFile),
     }),
   };

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { slugs, workflowTypeOf } from '../contracts/catalogue.ts';
 
-/** A cluster's lease and findings outlive worker builds, so they are not pinned to one. */
+/** A cluster's lease and findings, and a copy that a restore test keeps, outlive worker builds, so they are not pinned to one. */
 const lasting = [
   ['services/lease', 'clusterLease'],
   ['services/findings', 'clusterFindings'],
+  ['scenarios/restore-test/expiry', 'restoreTestExpiry'],
 ] as const;
 const others = [
   ['services/readiness', 'clusterReadiness'],

@@ -36,7 +36,7 @@ export interface BackupPolicyFacts {
   /** These four fields are absent in runs of earlier releases. */
   readonly moveSnapshotData?: boolean;
   readonly keepLastGood?: boolean;
-  readonly restoreTest?: boolean;
+  readonly restoreTest?: boolean | { readonly gibPerDay: number };
   readonly require?: readonly ('other-region' | 'object-lock')[];
   /** The cluster-scoped kinds to save besides those that the namespaces use. Absent: all, including every PV. */
   readonly clusterResources?: readonly string[];

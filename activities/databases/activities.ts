@@ -5,6 +5,7 @@ import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { S3Regions } from '../aws/s3/port.ts';
 import type { KubernetesClusters, KubernetesPort } from '../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
+import { findBaseline, findFailedTests, saveBaseline, saveTestedPoint } from './baselines.ts';
 import type { CheckAnswer, DatabaseActivities, RunCheckInput } from './contract.ts';
 import { waitForInitialization } from './initialization.ts';
 import { locate } from './locate.ts';
@@ -15,12 +16,6 @@ import { type PodCheckRequest, runInPod } from './run-in-pod.ts';
 import { finding } from './script-output.ts';
 
 export type { DatabaseActivities } from './contract.ts';
-
-import { z } from 'zod';
-import { checkAuthenticity, signRecord } from '../../config/keys/signed-record.ts';
-import { checkFormat, formats } from '../../errors/formats.ts';
-import { s3Uri } from '../aws/s3/keys.ts';
-import type { Baseline, CheckFigures, FindBaselineInput, FoundBaseline, SaveBaselineInput } from './contract.ts';
 
 export interface DatabaseDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
@@ -79,6 +74,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
           runCheckOnce(cluster, input, { options, round, currentValues }, pace, until);
         const answer = await run();
         const waits = answer.findings.some(({ outcome, passing }) => passing === true && outcome !== 'proved');
+        if (!waits && input.isCopy) return answer;
         if (!waits) return addPasswordFindings(cluster, { check, options, answer }, run, pace);
         if (pace.now() + pauseMs >= until) return answer;
         pace.report(`${check.name}: ${answer.findings.find(({ passing }) => passing)?.detail ?? 'waiting'}`);
@@ -96,6 +92,12 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
     /** Safe to retry: the same recovery writes the same object. */
     saveBaseline: (input) => saveBaseline(dependencies, input, new Date(pace.began()).toISOString()),
 
+    /** Safe to retry: the same test writes the same object. */
+    saveTestedPoint: (input) => saveTestedPoint(dependencies, input),
+
+    /** Read-only. */
+    findFailedTests: (input) => findFailedTests(dependencies, input, pace.signal()),
+
     /** Read-only. */
     findBaseline: (input) => findBaseline(dependencies, input, pace.signal()),
   };
@@ -103,7 +105,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
 
 async function runCheckOnce(
   cluster: KubernetesPort,
-  { check, recoveryId, depth, retry }: RunCheckInput,
+  { check, recoveryId, depth, retry, isCopy }: RunCheckInput,
   attempt: Pick<PodCheckRequest, 'options' | 'round' | 'currentValues'>,
   pace: ActivityRuntime,
   until: number,
@@ -115,108 +117,7 @@ async function runCheckOnce(
     return { server: check.kind, findings: [finding('place', 'unknown', detail, { decides: true })], figures: {} };
   }
   if (options?.kind !== 'http' && options?.kind !== 'tcp')
-    return runInPod(cluster, { ...attempt, check: { ...check, pod }, recoveryId, depth, retry }, pace, until);
+    return runInPod(cluster, { ...attempt, check: { ...check, pod }, recoveryId, depth, retry, isCopy }, pace, until);
   if (port === null) throw new RekindleError('invalid-input', `check: ${check.name} has no port`);
   return probe(cluster, { check: { ...check, pod, port }, options }, pace);
-}
-
-export interface BaselineStore {
-  readonly regions: S3Regions;
-  readonly keys: () => KeyRing | null;
-}
-
-/** Bounds the reads that anyone with write access to the bucket can cause. */
-const maxInvalidBaselines = 20;
-/** One day of hourly baselines for ten namespaces. */
-const maxBaselinesRead = 240;
-
-const record = z.object({
-  recordedAt: z.iso.datetime(),
-  checks: z
-    .array(
-      z.object({
-        namespace: z.string().max(63),
-        name: z.string().max(400),
-        figures: z.record(z.string().max(400), z.number()),
-      }),
-    )
-    .max(1_000),
-});
-
-const prefixOf = (cluster: string) => `baselines/${encodeURIComponent(cluster)}/`;
-
-export async function saveBaseline(
-  { regions, keys }: BaselineStore,
-  { cluster, region, bucket, recoveryId, checks }: SaveBaselineInput,
-  recordedAt: string,
-): Promise<{ readonly uri: string }> {
-  const store = regions.region(region);
-  const own = (await store.list(bucket, prefixOf(cluster))).find(({ key }) => key.endsWith(`-${recoveryId}.json`));
-  const key = own?.key ?? `${prefixOf(cluster)}${recordedAt}-${recoveryId}.json`;
-  if (own === undefined) {
-    const body = JSON.stringify(signRecord(keys(), key, { version: formats.baseline.current, recordedAt, checks }));
-    await store.putIfAbsent({ bucket, key, body, contentType: 'application/json', metadata: {} });
-  }
-  return { uri: s3Uri(bucket, key) };
-}
-
-/**
- * The newest authentic figures. An unsigned baseline is accepted only if no codec keys are configured.
- * @throws RekindleError `format-unsupported` instead of falling back to an older baseline
- */
-export async function findBaseline(
-  { regions, keys }: BaselineStore,
-  { cluster, region, bucket, before, checks }: FindBaselineInput,
-  signal: AbortSignal,
-): Promise<FoundBaseline> {
-  const store = regions.region(region);
-  const prefix = prefixOf(cluster);
-  const limit = before === null ? null : Date.parse(before);
-  const saved = (await store.list(bucket, prefix, signal))
-    .map(({ key }) => ({
-      key,
-      at: Date.parse(key.slice(prefix.length, prefix.length + '2026-01-01T00:00:00.000Z'.length)),
-    }))
-    .filter(({ at }) => !Number.isNaN(at) && (limit === null || at <= limit))
-    .sort((left, right) => right.at - left.at);
-  const skipped: string[] = [];
-  const missing = new Set(checks.map(nameOf));
-  const found: Baseline[] = [];
-  for (const { key } of saved.slice(0, maxBaselinesRead)) {
-    if (missing.size === 0 || skipped.length >= maxInvalidBaselines) break;
-    const stored = await store.get(bucket, key, signal);
-    if (stored === null) continue;
-    const uri = s3Uri(bucket, key);
-    const read = readBaseline(keys(), key, stored.body, uri);
-    if (typeof read === 'string') {
-      skipped.push(`${uri}: ${read}`);
-      continue;
-    }
-    const { recordedAt } = read;
-    const wanted = read.checks.filter((one) => missing.delete(nameOf(one))).map((one) => ({ ...one, recordedAt }));
-    if (wanted.length > 0) found.push({ uri, recordedAt, checks: wanted });
-  }
-  const [newest] = found;
-  const baseline = newest === undefined ? null : { ...newest, checks: found.flatMap((one) => one.checks) };
-  return { baseline, skipped };
-}
-
-function nameOf({ namespace, name }: Pick<CheckFigures, 'namespace' | 'name'>): string {
-  return `${namespace}/${name}`;
-}
-
-function readBaseline(keys: KeyRing | null, key: string, body: string, uri: string): Omit<Baseline, 'uri'> | string {
-  let value: unknown;
-  try {
-    value = JSON.parse(body);
-  } catch {
-    return 'it is not valid JSON';
-  }
-  checkFormat('baseline', uri, value);
-  if (typeof value !== 'object' || value === null) return 'it is not a valid baseline';
-  const authenticity = checkAuthenticity(keys, key, value);
-  if (authenticity === 'forged') return 'it was modified, or belongs to another cluster';
-  if (authenticity === 'unsigned' && keys !== null) return 'it has no verifiable HMAC';
-  const parsed = record.safeParse(value);
-  return parsed.success ? parsed.data : 'it is not a valid baseline';
 }

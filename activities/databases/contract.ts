@@ -153,6 +153,16 @@ export interface CheckFigures {
   readonly figures: Readonly<Record<string, number>>;
   /** ISO 8601; absent: when the baseline was recorded. */
   readonly recordedAt?: string;
+  /** Set if a restore test counted them: whether it restored the very data that they are compared with. */
+  readonly tested?: { readonly isSamePoint: boolean };
+}
+
+export interface FailedTest {
+  /** `namespace/name` */
+  readonly pvc: string;
+  /** ISO 8601. */
+  readonly testedAt: string;
+  readonly detail: string;
 }
 
 export interface Baseline {
@@ -182,6 +192,10 @@ export interface DatabaseActivities {
   /** Promotes a PostgreSQL server that has started as a standby. Safe to retry: leaves a primary as it is. @throws RekindleError `not-yet` */
   promoteStandby(input: ServerInput): Promise<string>;
   saveBaseline(input: SaveBaselineInput): Promise<{ readonly uri: string }>;
+  /** Records what a restore test found in one restore point. */
+  saveTestedPoint(input: SaveTestedPointInput): Promise<void>;
+  /** The PVCs whose last restore test of the data of that time failed. */
+  findFailedTests(input: FindFailedTestsInput): Promise<readonly FailedTest[]>;
   findBaseline(input: FindBaselineInput): Promise<FoundBaseline>;
 }
 
@@ -189,7 +203,7 @@ export interface DatabaseActivities {
 export const checkDepth = z.enum(['bounded', 'full']);
 export type CheckDepth = z.infer<typeof checkDepth>;
 
-const check = z.strictObject({
+export const locatedCheck = z.strictObject({
   name: text,
   declared: z.boolean(),
   kind: z.enum([...databaseKinds, 'http', 'tcp', 'command']),
@@ -205,6 +219,19 @@ const check = z.strictObject({
 
 const named = z.strictObject({ namespace: name, name: text });
 const figures = named.extend({ figures: z.record(text, z.number()) });
+
+/** The restore point of one pod. A recovery from it dates its data between these two times. */
+export const testedPoint = z.object({
+  /** The start of its Velero backup, or else of its first snapshot. */
+  recordedAt: z.iso.datetime(),
+  /** The start of its last snapshot. */
+  until: z.iso.datetime(),
+  pvcs: z.array(objectName),
+  /** Why the test failed; null if it passed. */
+  failure: text.nullable(),
+  /** Empty after a failure, so that later tests still compare with the last good counts. */
+  checks: z.array(figures),
+});
 
 /** The database server that uses a PVC. */
 const server = z.strictObject({ ...ofCluster, namespace: name, claim: objectName, limitSeconds: seconds });
@@ -224,12 +251,14 @@ export const databaseInputs = {
     ...ofCluster,
     /** Lets a retry find a check that a crashed worker started. */
     recoveryId,
-    check,
+    check: locatedCheck,
     /** Covers server startup and the check. At the limit, the partial result is returned. */
     limitSeconds: seconds,
     depth: z.exactOptional(checkDepth),
     /** For a database that has kept its data. */
     onlyPasswords: z.exactOptional(z.literal(true)),
+    /** The server is a restore test's: it has no passwords, no options file and no primary. */
+    isCopy: z.exactOptional(z.literal(true)),
     /** Counts an operator's retries, each of which runs the check again. */
     retry: z.exactOptional(count),
   }),
@@ -247,12 +276,24 @@ export const databaseInputs = {
     before: text.nullable(),
     /** Each check comes from the newest baseline that has it, because a baseline may cover one namespace only. */
     checks: z.array(named),
+    /** `before` is the time of restored data, so the counts of restore tests apply too. */
+    withTests: z.exactOptional(z.literal(true)),
+  }),
+  saveTestedPoint: z.strictObject({ ...ofCluster, ...store, recoveryId, namespace: name, ...testedPoint.shape }),
+  findFailedTests: z.strictObject({
+    ...ofCluster,
+    ...store,
+    /** Null: all. */
+    namespaces: z.array(name).readonly().nullable(),
+    dataFrom: text,
   }),
 };
 
 export type LocateChecksInput = Input<typeof databaseInputs.locateChecks>;
 export type RunCheckInput = Input<typeof databaseInputs.runCheck>;
 export type SaveBaselineInput = Input<typeof databaseInputs.saveBaseline>;
+export type SaveTestedPointInput = Input<typeof databaseInputs.saveTestedPoint>;
+export type FindFailedTestsInput = Input<typeof databaseInputs.findFailedTests>;
 export type FindBaselineInput = Input<typeof databaseInputs.findBaseline>;
 export type ServerInput = Input<typeof server>;
 export type InitializationInput = Input<typeof databaseInputs.waitForInitialization>;

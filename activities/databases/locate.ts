@@ -218,6 +218,13 @@ const layouts: Readonly<Record<DatabaseKind, Layout>> = {
   redis: { variable: 'REDIS_DATA_DIR', flag: '--dir', data: ['/data', '/bitnami/redis/data', '/bitnami/valkey/data'] },
 };
 
+/** Null unless the container's flags or variables spell it out. */
+export function findNamedDataDirectory(container: Container, kind: DatabaseKind): string | null {
+  const { variable, flag } = layouts[kind];
+  const named = findFlag(listWords(container), flag) ?? findVariable(container, variable);
+  return named?.startsWith('/') && !named.includes('$') ? named : null;
+}
+
 /**
  * The PVCs that hold the files of the database in a container, according to the pod spec. If the spec names no data directory and mounts
  * nothing at a known one, a configuration file must name it: the container's only writable PVC is then taken to hold it. Pure.
@@ -237,9 +244,9 @@ function findDataVolumes({ spec }: Pod, container: Container, kind: DatabaseKind
       .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
       .filter((name) => found.some(({ claim }) => claim === name));
 
-  const { variable, flag, data, extra } = layouts[kind];
-  const named = findFlag(listWords(container), flag) ?? findVariable(container, variable);
-  const isExplicit = named?.startsWith('/') === true && !named.includes('$');
+  const { data, extra } = layouts[kind];
+  const named = findNamedDataDirectory(container, kind);
+  const isExplicit = named !== null;
   const holders = (isExplicit ? [named] : data).flatMap(mountOf);
   if (holders.length === 0 && !isExplicit) return claimsOf(mounts).length === 1 ? claimsOf(mounts) : [];
   if (claimsOf(holders).length === 0) return [];

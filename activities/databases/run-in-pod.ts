@@ -50,6 +50,7 @@ export interface PodCheckRequest {
   readonly round: number;
   readonly depth?: CheckDepth | undefined;
   readonly retry?: number | undefined;
+  readonly isCopy?: true | undefined;
   /** Replaces variables of the container: see `scripts/passwords-input.sh`. */
   readonly currentValues?: string | undefined;
 }
@@ -57,7 +58,7 @@ export interface PodCheckRequest {
 /** Runs the check once and evaluates its output. */
 export async function runInPod(
   cluster: KubernetesPort,
-  { check, options, recoveryId, round, depth, retry, currentValues }: PodCheckRequest,
+  { check, options, recoveryId, round, depth, retry, isCopy, currentValues }: PodCheckRequest,
   pace: ActivityRuntime,
   until: number,
 ): Promise<CheckAnswer> {
@@ -79,7 +80,7 @@ export async function runInPod(
   const engine = engines[engineOf[kind]];
   const remaining = (until - pace.now()) / 1000;
   const seconds = Math.max(1, Math.floor(remaining - Math.min(reportSeconds, remaining / 5)));
-  const args = argumentsOf(engineOf[kind], options, seconds);
+  const args = argumentsOf(engineOf[kind], options, seconds, isCopy);
   const answer = await runDetached(
     cluster,
     {
@@ -101,6 +102,7 @@ function argumentsOf(
   engine: keyof typeof engines,
   options: ConsistencyCheck | null,
   seconds: number,
+  isCopy = false,
 ): readonly string[] {
   if (engine === 'postgresql') {
     const { database = '', user = '', figures = {} } = options?.kind === 'postgresql' ? options : {};
@@ -108,7 +110,7 @@ function argumentsOf(
   }
   if (engine === 'mysql') {
     const { database = '', defaultsFile = '', figures = {} } = options?.kind === 'mysql' ? options : {};
-    return [database, defaultsFile, String(seconds), ...Object.entries(figures).flat()];
+    return [database, isCopy ? '' : defaultsFile, String(seconds), ...Object.entries(figures).flat()];
   }
   return engine === 'mongodb' ? [String(seconds)] : [];
 }

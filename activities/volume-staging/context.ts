@@ -1,4 +1,5 @@
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import { getScratchNamespace } from '../../contracts/restore-test.ts';
 import { actionKinds } from '../kasten/kinds.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
@@ -25,7 +26,7 @@ export const requestKinds = {
 
 /** The scratch namespace, and the name of the pod and of K10's objects. */
 export function stagingRef({ recoveryId }: Pick<RecoveryIdentity, 'recoveryId'>) {
-  return { namespace: `rekindle-staging-${recoveryId}`, name: 'staging' };
+  return { namespace: getScratchNamespace(recoveryId), name: 'staging' };
 }
 
 /** Includes the scratch namespace's uid, so that a request for an earlier namespace of the same name is not reused. */

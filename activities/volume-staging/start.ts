@@ -1,40 +1,26 @@
 /** Creates the scratch namespace, a PVC and a pod, and requests the data from the backup tool. */
-import { excludeFromBackupLabel } from '../../contracts/marks.ts';
+
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { claims, readRestorePointContents } from '../kasten/artifacts.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
-import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
-import { type Kind, kind, kinds, type ObjectRef } from '../kubernetes/api/kinds.ts';
+import { type Kind, kinds, type ObjectRef } from '../kubernetes/api/kinds.ts';
 import type { PodSpec, Workload } from '../kubernetes/api/objects.ts';
-import type { KubernetesObject } from '../kubernetes/api/port.ts';
 import { importedPair } from '../kubernetes/csi-snapshots/objects.ts';
 import { holdMethodOf } from '../kubernetes/workloads/hold-methods.ts';
 import { templateOf } from '../kubernetes/workloads/workload-reference.ts';
 import type { KopiaCopy } from '../velero/api/contract.ts';
 import { requestKinds, type StagingContext, stagingRef, veleroRequestRef } from './context.ts';
 import type { DriverCopy, KastenCopy, Staging, StagingInput } from './contract.ts';
-
-const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');
+import { ensure, ensureScratchNamespace, type ScratchOwner } from './scratch.ts';
 
 interface Scratch extends StagingContext {
   readonly input: StagingInput;
-  /** The scratch namespace. Objects elsewhere name it as their owner, so they are garbage-collected with it. */
-  readonly owner: {
-    readonly apiVersion: 'v1';
-    readonly kind: 'Namespace';
-    readonly name: string;
-    readonly uid: string;
-  };
+  readonly owner: ScratchOwner;
 }
 
 export async function startStaging(site: StagingContext, input: StagingInput): Promise<void> {
   const { from } = input;
-  const { namespace: name } = stagingRef(input);
-  const labels = { [excludeFromBackupLabel]: 'true' };
-  const uid = await ensure({ ...site, input }, kinds.namespace, { metadata: { name, labels } });
-  if ((await site.port.read(serviceAccount, { namespace: name, name: 'default' }, site.pace.signal())) === null)
-    throw new RekindleError('not-yet', `namespace ${name} has no default ServiceAccount yet`);
-  const scratch: Scratch = { ...site, input, owner: { apiVersion: 'v1', kind: 'Namespace', name, uid } };
+  const scratch: Scratch = { ...site, input, owner: await ensureScratchNamespace({ ...site, input }) };
   if (from.kind === 'kasten') return stageFromKasten(scratch, from);
   return from.kind === 'snapshot' ? stageFromSnapshot(scratch, from) : stageFromVelero(scratch, from);
 }
@@ -125,22 +111,6 @@ async function podSpecOf({ port, pace }: StagingContext, of: Kind, ref: ObjectRe
   const template = found === null ? null : templateOf(found);
   if (template === null) throw new RekindleError('drifted', `${of.kind} ${ref.namespace}/${ref.name} no longer exists`);
   return template.spec;
-}
-
-/** Returns its uid. */
-async function ensure(
-  { port, pace, input }: Omit<Scratch, 'owner'>,
-  of: Kind,
-  object: KubernetesObject,
-): Promise<string> {
-  const metadata = { ...object.metadata, annotations: recoveryAnnotations(input) };
-  const found = (await port.read(of, metadata, pace.signal())) ?? (await port.create(of, { ...object, metadata }));
-  // K10 stores its objects itself, and may drop annotations.
-  if (getRecoveryId(found) !== input.recoveryId && !of.apiVersion.includes('kasten.io'))
-    throw new RekindleError('drifted', `${of.kind} ${metadata.name} was not created by this recovery`);
-  if (found.metadata.deletionTimestamp !== undefined)
-    throw new RekindleError('not-yet', `${of.kind} ${metadata.name} is being deleted`);
-  return found.metadata.uid ?? '';
 }
 
 const podVolume = 'data';

@@ -19,6 +19,7 @@ export const commands = {
   cleanup: 'Delete the old volumes of finished recoveries',
   evidence: 'Export the reports and approvals of a period for an audit',
   readiness: 'Check whether clusters can be recovered now',
+  'test-restore': 'Start a copy of a database from its snapshots, and check it',
   schedules: 'Manage scheduled backups and drills',
   runbook: 'Generate the disaster recovery runbook of a cluster',
   init: 'Generate the inventory, keys and permissions of a cluster',
@@ -59,6 +60,10 @@ export const examples: Readonly<Record<CommandName, readonly string[]>> = {
   ],
   undo: [`rekindle undo ${claim}`, 'rekindle undo namespace-restore/prod/shop --dry-run'],
   cleanup: ['rekindle cleanup --dry-run', 'rekindle cleanup -n shop --older-than 2d'],
+  'test-restore': [
+    'rekindle test-restore -n shop',
+    'rekindle test-restore -n shop --pvc data-db-0 --as-of 2h --keep 2h',
+  ],
   start: [
     'rekindle start volume-rebind -c prod -n shop --pvc data-db-0 --dry-run --wait',
     'rekindle start volume-rebind -c prod -i pvc.json --reason "volume deleted" --incident INC-42',

@@ -40,6 +40,10 @@ export async function run(
   await refuseIfRunningElsewhere(configured, scenario.workflowId(input));
   const { openEmbedded } = await import('../../worker/embedded/main.ts');
   printStderr(embeddedLimits);
+  if (catalogue[scenario.slug].exposesData?.(input))
+    printStderr(
+      'Without a Temporal service, nothing deletes the copy on time. Delete its namespace when you have finished.',
+    );
   const embedded = await openEmbedded(configured, printStderr);
   try {
     await withSession((session) => recover(session, embedded, scenario, input, options), embedded.settings);

@@ -18,6 +18,7 @@ const throughServer = [
   'start',
   'undo',
   'cleanup',
+  'test-restore',
   'list',
   'show',
   'watch',

@@ -14,6 +14,7 @@ import type { EtcdRestoreInput } from '../../workflows/scenarios/etcd-restore/co
 import type { NamespaceRestoreInput } from '../../workflows/scenarios/namespace-restore/contract.ts';
 import type { NodeReplacementInput } from '../../workflows/scenarios/node-replacement/contract.ts';
 import type { RecoveryDrillInput } from '../../workflows/scenarios/recovery-drill/contract.ts';
+import type { RestoreTestInput } from '../../workflows/scenarios/restore-test/contract.ts';
 import type { UndoInput } from '../../workflows/scenarios/undo/contract.ts';
 import type { VolumeRebindInput } from '../../workflows/scenarios/volume-rebind/contract.ts';
 import type { ZoneEvacuationInput } from '../../workflows/scenarios/zone-evacuation/contract.ts';
@@ -31,6 +32,7 @@ export interface ScenarioInputs {
   readonly 'namespace-restore': NamespaceRestoreInput;
   readonly 'node-replacement': NodeReplacementInput;
   readonly 'recovery-drill': RecoveryDrillInput;
+  readonly 'restore-test': RestoreTestInput;
   readonly undo: UndoInput;
   readonly 'volume-rebind': VolumeRebindInput;
   readonly 'zone-evacuation': ZoneEvacuationInput;

@@ -1,14 +1,20 @@
 import { findScenario } from '../../contracts/catalogue.ts';
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
+import { groupBy } from '../../lib/objects.ts';
 import { plural } from '../../lib/text.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 
 /** A recovery in the period, with its report file if that could be read. */
 export interface CollectedRun {
   readonly listed: ListedRecovery;
-  readonly report: (Pick<Report, 'dryRun' | 'requestedBy' | 'decisions'> & { plan: { hash: string } | null }) | null;
+  readonly report: CollectedReport | null;
   readonly file: { readonly name: string; readonly sha256: string; readonly source: ReportSource } | null;
+}
+
+interface CollectedReport extends Pick<Report, 'dryRun' | 'requestedBy' | 'decisions'> {
+  readonly plan: { readonly hash: string } | null;
+  readonly times?: Pick<Report['times'], 'recoveryTimeSeconds' | 'recoveryPointSeconds'>;
 }
 
 /** Only a file from the bucket carries the HMAC and the signature that `report verify` checks. */
@@ -55,6 +61,19 @@ export interface DrillQuarter {
   readonly recovered: number;
 }
 
+/** The restore tests of one PVC or namespace. */
+export interface TestedTarget {
+  readonly target: string;
+  readonly tests: number;
+  readonly passed: number;
+  /** `seconds` covers the whole test, with its checks. */
+  readonly lastPassed: {
+    readonly at: string;
+    readonly seconds: number | null;
+    readonly dataLossSeconds: number | null;
+  } | null;
+}
+
 /** The audit summary of a period. The reports are stored next to it. */
 export interface Evidence extends Period {
   readonly version: 1;
@@ -63,6 +82,7 @@ export interface Evidence extends Period {
   readonly drillSchedule: string | null;
   /** Every quarter that overlaps the period. A quarter without a passed drill is a gap. */
   readonly drillsByQuarter: readonly DrillQuarter[];
+  readonly restoreTests: readonly TestedTarget[];
   readonly runs: readonly EvidenceRun[];
   /** False when a source or a report could not be read or verified. */
   readonly complete: boolean;
@@ -76,9 +96,9 @@ export function buildEvidence(
   { madeAt, drillSchedule, hasCodecKeys, problems }: EvidenceHead,
 ): Evidence {
   const without = runs.filter(({ report }) => report === null).length;
-  const drills = runs.filter(
-    ({ listed, report }) => findScenario(listed.scenario)?.kind === 'drill' && report?.dryRun !== true,
-  );
+  const executed = runs.filter(({ report }) => report?.dryRun !== true);
+  const drills = executed.filter(({ listed }) => findScenario(listed.scenario)?.kind === 'drill');
+  const tests = executed.filter(({ listed }) => findScenario(listed.scenario)?.isRestoreTest);
   return {
     version: 1,
     ...period,
@@ -89,9 +109,12 @@ export function buildEvidence(
       return {
         quarter,
         drills: own.length,
-        recovered: own.filter(({ listed }) => listed.result === 'recovered' && listed.unverified === undefined).length,
+        recovered: own.filter(hasPassed).length,
       };
     }),
+    restoreTests: [...groupBy(tests, ({ listed }) => listed.target)].map(([target, own]) =>
+      summarizeTests(target, own),
+    ),
     runs: runs.map(toEvidenceRun),
     complete: problems.length === 0 && without === 0,
     limits: [
@@ -101,6 +124,19 @@ export function buildEvidence(
       'A run that was terminated, or refused for its input, stores no report. It is listed only until Temporal deletes it.',
     ],
   };
+}
+
+function hasPassed({ listed }: CollectedRun): boolean {
+  return listed.result === 'recovered' && listed.unverified === undefined;
+}
+
+function summarizeTests(target: string, runs: readonly CollectedRun[]): TestedTarget {
+  const passed = runs.filter(hasPassed);
+  const [last] = passed.toSorted((one, other) => Number(other.listed.startedAt) - Number(one.listed.startedAt));
+  const { recoveryTimeSeconds: seconds = null, recoveryPointSeconds: dataLossSeconds = null } =
+    last?.report?.times ?? {};
+  const lastPassed = last ? { at: last.listed.startedAt.toISOString(), seconds, dataLossSeconds } : null;
+  return { target, tests: runs.length, passed: passed.length, lastPassed };
 }
 
 function toEvidenceRun({ listed, report, file }: CollectedRun): EvidenceRun {

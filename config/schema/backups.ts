@@ -94,9 +94,16 @@ const backupPolicySchema = z.strictObject({
       'Keep the last backup that contains a namespace or PVC from expiring while newer backups lack it or none is taken.',
     ),
   restoreTest: z
-    .boolean()
+    .union([
+      z.boolean(),
+      z.strictObject({
+        gibPerDay: z.int().min(1, '1 or more').describe('The total size of the volumes that are restored per day.'),
+      }),
+    ])
     .default(false)
-    .describe('Restore one PVC per day into a temporary namespace, then delete it.'),
+    .describe(
+      'Test the restore of each PVC in turn, in a scratch namespace. `true`: one PVC per day. With `gibPerDay`: as many PVCs of the critical namespaces as fit.',
+    ),
   require: z
     .array(z.enum(['other-region', 'object-lock']))
     .max(2, 'each at most once')

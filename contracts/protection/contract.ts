@@ -45,6 +45,16 @@ export interface ApplicationProtection {
   readonly lastGoodBackupExpiresAt: string | null;
   /** The same for its off-site copies. */
   readonly lastGoodCopyAt: string | null;
+  /** Absent unless the last restore test of each of its PVCs has started a pod on the data, and passed. */
+  readonly lastTest?: MeasuredTest;
+}
+
+/** The oldest time, the longest duration and the largest data loss among an application's PVCs. */
+export interface MeasuredTest {
+  readonly at: string;
+  /** From the creation of the volumes until the database answered. */
+  readonly seconds: number;
+  readonly dataLossSeconds: number;
 }
 
 export interface ClusterProtection {

@@ -22,4 +22,5 @@ export const applicationProtectionSchema = z.object({
   lastGoodBackupAt: text.nullable(),
   lastGoodBackupExpiresAt: text.nullable(),
   lastGoodCopyAt: text.nullable(),
+  lastTest: z.object({ at: text, seconds: z.number(), dataLossSeconds: z.number() }).exactOptional(),
 });

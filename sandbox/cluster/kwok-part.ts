@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { SandboxContext } from '../context.ts';
-import { inheritedEnvironment } from '../environment.ts';
+import { inheritedEnvironment, repositoryRoot } from '../environment.ts';
 import { podTools } from '../network/pod-egress.ts';
 import { binariesDirectory, linkParts } from '../parts/binaries-directory.ts';
 import { ensurePart } from '../parts/ensure-part.ts';
@@ -66,7 +66,12 @@ export function kwokPart(cluster: string): ManagedPart {
         ],
         // Commands that are run by `exec` into a pod find the database's tools, and an `nc` that keeps to the policies of the pod.
         env: {
-          PATH: [podTools, postgresql, inheritedEnvironment().PATH].join(':'),
+          PATH: [
+            join(repositoryRoot, 'sandbox', 'cluster', 'bin'),
+            podTools,
+            postgresql,
+            inheritedEnvironment().PATH,
+          ].join(':'),
         },
       });
       await untilServing(context, name, () => listens(port));

@@ -21,6 +21,7 @@ import { DatabaseContainer } from './kubelet/database-container.ts';
 import { createImagePuller } from './kubelet/image-pull.ts';
 import { PodController } from './kubelet/pod-controller.ts';
 import { createProcessPods } from './kubelet/process-pods.ts';
+import { ShellPods } from './kubelet/shell-pods.ts';
 import { createVolumesInUse } from './kubelet/volumes-in-use.ts';
 import { KubernetesApi } from './kubernetes/kubernetes-api.ts';
 import { runManagedDrains } from './nodes/managed-drain.ts';
@@ -93,6 +94,12 @@ export async function runControllers(
   const pods = new PodController({
     view,
     databases,
+    shells: new ShellPods({
+      view,
+      podsDirectory: podsDirectory(context, cluster),
+      postgresql: options.postgresql,
+      environment: { [ownerVariable]: context.dir },
+    }),
     machine,
     podsDirectory: podsDirectory(context, cluster),
     pullImage: createImagePuller({ endpoint: options.endpoint, credentials }),

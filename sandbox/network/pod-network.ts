@@ -4,6 +4,7 @@ import type { V1Pod } from '@kubernetes/client-node';
 import { databaseAnnotation } from '../cluster/kwok-stages.ts';
 import type { ClusterView } from '../controllers/cluster-view.ts';
 import { publishExecTarget } from '../controllers/kubelet/exec-target.ts';
+import { isShellPod } from '../controllers/kubelet/shell-pods.ts';
 import { ObjectStore } from '../controllers/kubernetes/object-store.ts';
 import { resources } from '../controllers/kubernetes/resource.ts';
 import { writeIfChanged } from '../write-if-changed.ts';
@@ -23,6 +24,8 @@ export async function runPodNetwork(view: ClusterView, folder: string, signal: A
     writeIfChanged(file, `${rules.join('\n')}\n`);
     // That of a database is told with the rest of its variables.
     if (pod.metadata?.annotations?.[databaseAnnotation] !== undefined || pod.metadata?.deletionTimestamp) return;
+    // It has no network at all.
+    if (isShellPod(pod)) return;
     publishExecTarget(view.api, pod, { [egressVariable]: file }).catch((error: Error) => view.report(error.message));
   };
   view.pods.onChange((_key, now, before) => {

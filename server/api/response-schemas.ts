@@ -204,6 +204,10 @@ const applicationProtection = z.looseObject({
   lastGoodBackupAt: time.nullable(),
   lastGoodBackupExpiresAt: time.nullable(),
   lastGoodCopyAt: time.nullable(),
+  lastTest: z
+    .object({ at: time, seconds: z.number(), dataLossSeconds: z.number() })
+    .exactOptional()
+    .describe('Absent unless the last restore test of each of its PVCs has passed.'),
 });
 
 export const readiness = z.object({
@@ -272,6 +276,7 @@ export const backups = z.object({
         .array(protectionFinding)
         .optional()
         .describe('Those of the readiness check that need no restore plan.'),
+      applications: z.array(applicationProtection).optional().describe('From the same check.'),
       unread: z.array(z.string()).describe('Sources that could not be queried. Restore points may be missing.'),
     }),
   ),

@@ -46,7 +46,7 @@ export async function openGround(sandbox: Sandbox, { hasStandby = false } = {}) 
     if (!shown.result) await runRekindle(temporal.env, 'cancel', workflowId);
     const { status = 'unfinished', ...result } = shown.result ?? shown.request ?? { waits: shown.waits };
     recordEnd(workflowId, status);
-    return { status, result, asked, plan: shown.plan ?? shown.report?.plan };
+    return { status, result, asked, plan: shown.plan ?? shown.report?.plan, report: shown.report };
   }
 
   return {

@@ -29,6 +29,7 @@ const valid: Partial<Record<Slug, Record<string, unknown>>> = {
     modifiers: [{ conditions: { groupResource: 'deployments.apps' }, patches: [] }],
   },
   'consistency-check': { namespace: 'production', checks: ['orders'], baseline: 'compare' },
+  'restore-test': { namespace: 'production', pvc: 'data-db-0', keepSeconds: 60 },
   'cluster-recovery': { layers: ['data'], namespaces: ['production'] },
   'recovery-drill': { drillCluster: 'dr', backup: 'random', namespaces: ['production'] },
   'cross-cluster-restore': {

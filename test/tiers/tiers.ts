@@ -41,6 +41,7 @@ export const tierPrefixes = {
     'test/sandbox/namespace-restore/restored.',
     'test/sandbox/namespace-restore/untidy.',
     'test/sandbox/node-replacement/pods.',
+    'test/sandbox/restore-test/',
     'test/sandbox/volume-rebind/go-back.',
   ],
 } as const;

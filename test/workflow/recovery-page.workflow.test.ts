@@ -112,7 +112,9 @@ it('the summary and both buttons fit the first phone screen, for every scenario'
   const long = longNames.join(' ');
   const volume = getPlan('volume-rebind');
   const cases = [
-    ...slugs.filter((slug) => slug !== 'cleanup' && slug !== 'undo').map((slug) => awaitApproval(slug, getPlan(slug))),
+    ...slugs
+      .filter((slug) => !['cleanup', 'undo', 'restore-test'].includes(slug))
+      .map((slug) => awaitApproval(slug, getPlan(slug))),
     ...listStoredReports().map(({ slug, plan, target }) => awaitApproval(slug, plan as Plan, target)),
     awaitApproval('node-replacement', manyNodes),
     awaitApproval('zone-evacuation', planZoneEvacuation(longNames)),

@@ -147,9 +147,14 @@ export class FollowUpWorld {
       ...this.#createOffsiteActivities(),
       readBackupOutcome: ({ name }) => this.#readOutcome(name),
       findSnapshots: ({ snapshotHandles }) => ({
-        candidates: snapshotHandles.map((snapshotId) => ({ snapshotId, state: this.snapshots.get(snapshotId) })),
+        candidates: snapshotHandles.map((snapshotId) => ({
+          snapshotId,
+          sizeGiB: 10,
+          state: this.snapshots.get(snapshotId),
+        })),
       }),
       readBucketProtection: () => ({ objectLock: this.hasObjectLock, retentionDays: 7 }),
+      findMissingTestPermissions: () => ['create resourcequotas'],
       readClaimShape: () => null,
       endedHolders: ({ holders }) => holders.filter(({ recoveryId }) => !this.running.has(recoveryId)),
       submitFindings: ({ report }) => this.reports.push(report),

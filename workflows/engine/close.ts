@@ -37,6 +37,7 @@ export async function close<R extends RecoveryResult | null>(run: RecoveryRun, o
       const { saveReport } = closingActivities(isOutageAccepted(run.journal.state));
       const saved = await saveReport({ region, bucket, prefix, json, markdown: renderReport(report) });
       run.journal.note(`Report saved: ${saved.markdownUri}`);
+      if (saved.lockProblem) run.journal.note(`The report is not locked: ${saved.lockProblem}`);
     });
   }
   const { checkpoints } = run;

@@ -175,6 +175,11 @@ export const flags = {
     reason: 'Earlier runs did not read the backups that began within the printed minute.',
     isOn: isLive,
   },
+  measuresSkewWithinBackup: {
+    since: '0.5.0',
+    reason: 'Earlier plans took the snapshots of one Velero backup for simultaneous.',
+    isOn: isLive,
+  },
   evacuationChecksPasswords: {
     since: '0.5.0',
     reason: 'Earlier evacuations did not compare Secrets.',
@@ -267,6 +272,11 @@ export const flags = {
     since: '0.5.0',
     reason: 'Earlier listings read only the first few backups.',
     isOn: (): boolean => isInPlanner() || patched('reads-all-covering-backups'),
+  },
+  restoreTestStartsDatabase: {
+    since: '0.5.0',
+    reason: 'The restore tests of earlier backups only mounted the volume.',
+    isOn: (): boolean => isLive() && patched('restore-test-starts-database'),
   },
   removesUndeclaredPolicies: {
     since: '0.5.0',

@@ -218,7 +218,16 @@ export function refuse(code: RefusalCode, message: string, next?: string): Verdi
   return { kind: 'refuse', code, message, ...(next !== undefined && { next }) };
 }
 
-type RouteMember = 'outline' | 'identify' | 'scopes' | 'memory' | 'steps' | 'verify' | 'restoredFrom' | 'report';
+type RouteMember =
+  | 'outline'
+  | 'dryRun'
+  | 'identify'
+  | 'scopes'
+  | 'memory'
+  | 'steps'
+  | 'verify'
+  | 'restoredFrom'
+  | 'report';
 
 /** The members of a scenario that depend on which kind of plan `decide` has made. */
 export type Route<Input extends RecoveryInput, Facts, Work, Memory> = Pick<
@@ -232,6 +241,7 @@ export function chooseRoute<Input extends RecoveryInput, Facts, Work, Memory>(
 ): Required<Route<Input, Facts, Work, Memory>> {
   return {
     outline: (work, ...rest) => choose(work).outline?.(work, ...rest) ?? { routine: [] },
+    dryRun: async (work, context) => choose(work).dryRun?.(work, context) ?? [],
     identify: (work, ...rest) => choose(work).identify?.(work, ...rest) ?? work,
     scopes: (work) => choose(work).scopes(work),
     memory: (work) => choose(work).memory(work),

@@ -1,4 +1,4 @@
-/** Creates a volume from a snapshot. `activities/volume-sets/create.ts` is the only caller. */
+/** Creates a volume from a snapshot. Only the volume sets and restore tests call this. */
 
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';

@@ -46,6 +46,7 @@ ask() {
     if [ -n "$authority" ]; then set -- --cacert "$authority" "$@"; fi
     set -- --tls "$@"
   fi
+  if [ -S "${spec_socket:-}" ]; then set -- -s "$spec_socket" "$@"; fi
   "$client" -p "${tls_port:-$port}" "$@" 2>&1 | tr -d '\r'
 }
 

@@ -172,6 +172,8 @@ export const restoreTest = z.object({
   at: z.iso.datetime(),
   outcome: z.enum(['proved', 'disproved', 'unknown']),
   detail: words,
+  /** Set if a pod has started on the data: the time until it answered, and the age of the data. */
+  measured: z.exactOptional(z.object({ seconds: z.number().min(0), dataLossSeconds: z.number().min(0) })),
 });
 
 const ofPolicy = { ...veleroPlace, ...identity, name: objectName, policy: text } as const;

@@ -29,7 +29,7 @@ export const followUpState = z.object({
   required: z.array(requirement).readonly(),
   /** Copies that are still running. `run` tags their snapshots. */
   copying: z.array(z.object({ destination: text, backup: objectName, run: recoveryId, since: time })).readonly(),
-  /** PVCs whose last restore test did not pass, and that are yet to be tested with that backup. */
+  /** The PVCs that are yet to be tested with that backup. */
   retests: texts.readonly(),
   problems: z.array(problem).readonly(),
 });

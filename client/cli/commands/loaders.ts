@@ -8,6 +8,7 @@ export const commandLoaders: Readonly<Record<CommandName, () => Promise<Command>
   run: async () => (await import('./run.ts')).runCommand(),
   undo: async () => (await import('./undo.ts')).undoCommand(),
   cleanup: async () => (await import('./cleanup.ts')).cleanupCommand(),
+  'test-restore': async () => (await import('./test-restore.ts')).testRestoreCommand(),
   list: async () => (await import('./list.ts')).listCommand(),
   show: async () => (await import('./follow-commands.ts')).showCommand(),
   watch: async () => (await import('./follow-commands.ts')).watchCommand(),

@@ -9,7 +9,7 @@ import {
 } from '../../../workflows/shared/restore-points/contract.ts';
 import type { Style } from './format.ts';
 import { columns, formatMinute } from './format.ts';
-import { renderGap } from './protection.ts';
+import { renderGap, renderLastTests } from './protection.ts';
 import { wrapLines } from './wrap.ts';
 
 /** `-o json` is not truncated. */
@@ -39,6 +39,7 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
     ...archiveLines(found, style),
     ...unread.map((line) => style.warn(`  not read: ${line}`)),
     ...exposedLines(found, style),
+    ...renderLastTests(found.applications ?? []),
     '',
     ...wrapLines(
       findings.flatMap((one, index) => renderGap(toGap(one, cluster), index + 1, style)),

@@ -59,5 +59,15 @@ export function renderApplications({ applications }: ClusterProtection): string[
   return [
     ...columns([['', 'protection', 'RPO', 'backup (UTC)', 'off-site copy'], ...rows]),
     ...(more > 0 ? [`and ${more} more`] : []),
+    ...renderLastTests(applications),
   ];
+}
+
+/** Empty if no application has passed a restore test. */
+export function renderLastTests(applications: ClusterProtection['applications']): string[] {
+  const rows = applications.flatMap(({ name, lastTest }) =>
+    lastTest ? [[name, formatMinute(lastTest.at), duration(lastTest.seconds), duration(lastTest.dataLossSeconds)]] : [],
+  );
+  if (rows.length === 0) return [];
+  return ['', ...columns([['', 'restore test (UTC)', 'started in', 'data loss'], ...rows.slice(0, maxRows)])];
 }

@@ -1,7 +1,7 @@
-import type { DrillQuarter, Evidence } from '../evidence.ts';
-import { html } from './html.ts';
+import type { DrillQuarter, Evidence, TestedTarget } from '../evidence.ts';
+import { type Html, html } from './html.ts';
 import { type Badge, badge, list, page, section, table, warning } from './page.ts';
-import { resultBadge, unverifiedBadge, utc } from './words.ts';
+import { duration, resultBadge, unverifiedBadge, utc } from './words.ts';
 
 /** The audit evidence of a period as a page that links to the reports next to it. */
 export function evidencePage(evidence: Evidence): string {
@@ -20,7 +20,7 @@ ${complete ? '' : warning('This evidence is incomplete. See "What may be missing
     ['Quarter', 'Drills', 'Passed', 'Status'],
     drillsByQuarter.map((quarter) => [quarter.quarter, quarter.drills, quarter.recovered, badge(verdictOf(quarter))]),
   )}`,
-)}${section(
+)}${testSection(evidence.restoreTests)}${section(
   'runs',
   'Recoveries',
   runs.length === 0
@@ -40,6 +40,21 @@ ${complete ? '' : warning('This evidence is incomplete. See "What may be missing
       ),
 )}${section('limits', 'What may be missing', list(limits))}`,
   );
+}
+
+function testSection(targets: readonly TestedTarget[]): Html | '' {
+  if (targets.length === 0) return '';
+  const formatSeconds = (seconds: number | null = null): string => (seconds === null ? '–' : duration(seconds));
+  const rows = targets.map(({ target, tests, passed, lastPassed }) => [
+    target,
+    tests,
+    passed,
+    lastPassed === null ? 'never' : utc(lastPassed.at),
+    formatSeconds(lastPassed?.seconds),
+    formatSeconds(lastPassed?.dataLossSeconds),
+  ]);
+  const head = ['Target', 'Tests', 'Passed', 'Last passed', 'Duration', 'Data loss'];
+  return section('restore-tests', 'Restore tests', table('By target', head, rows));
 }
 
 function verdictOf({ drills, recovered }: DrillQuarter): Badge {

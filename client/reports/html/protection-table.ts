@@ -1,4 +1,4 @@
-import type { ClusterProtection, ProtectionState } from '../../../contracts/protection/contract.ts';
+import type { ClusterProtection, MeasuredTest, ProtectionState } from '../../../contracts/protection/contract.ts';
 import type { Html } from './html.ts';
 import { type Badge, badge, table } from './page.ts';
 import { duration, utc } from './words.ts';
@@ -16,7 +16,7 @@ export function protectionTable(protection: ClusterProtection | undefined): Html
   const formatAt = (at: string | null) => (at === null ? 'none' : utc(at));
   return table(
     'Applications',
-    ['Namespace', 'State', 'RPO', 'Last good backup', 'Expires', 'Last off-site copy'],
+    ['Namespace', 'State', 'RPO', 'Last good backup', 'Expires', 'Last off-site copy', 'Last restore test'],
     protection.applications.map((one) => [
       one.name,
       badge(states[one.state]),
@@ -24,6 +24,12 @@ export function protectionTable(protection: ClusterProtection | undefined): Html
       formatAt(one.lastGoodBackupAt),
       one.lastGoodBackupExpiresAt === null ? '–' : utc(one.lastGoodBackupExpiresAt),
       formatAt(one.lastGoodCopyAt),
+      describeTest(one.lastTest),
     ]),
   );
+}
+
+function describeTest(test: MeasuredTest | undefined): string {
+  if (test === undefined) return 'none';
+  return `${utc(test.at)}: started in ${duration(test.seconds)}, data loss ${duration(test.dataLossSeconds)}`;
 }

@@ -31,11 +31,13 @@ import type { ImagePuller } from './image-pull.ts';
 import { awaitsFiles, mountVolumes, restoreHelper } from './mounted-volumes.ts';
 import { type ContainerPhase, podStatus, sameStatus } from './pod-status.ts';
 import { podVolumes, volumeDirectory } from './pod-volumes.ts';
+import { isShellPod, type ShellPods } from './shell-pods.ts';
 
 export interface PodControllerOptions {
   readonly view: ClusterView;
   readonly machine: (node: string) => Machine;
   readonly databases: DatabaseContainer;
+  readonly shells: Pick<ShellPods, 'start'>;
   readonly podsDirectory: string;
   readonly pullImage?: ImagePuller;
 }
@@ -207,6 +209,8 @@ export class PodController {
       const message = await this.#options.pullImage?.(pod.spec?.containers[0]?.image ?? '');
       if (message !== undefined) return { phase: 'creating', reason: 'ImagePullBackOff', message };
     }
+    if (isShellPod(pod) && !(await this.#options.shells.start(pod, needs.volumes)))
+      return { phase: 'creating', message: 'waiting for its volumes' };
     memory.attachedAt ??= Date.now();
     if (crashesAnnotation in (pod.metadata?.annotations ?? {})) return this.#crash(pod, memory, 'it exits at once');
     if (pod.metadata?.annotations?.[databaseAnnotation] === undefined) return this.#plainContainer(pod, memory);

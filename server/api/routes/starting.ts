@@ -1,5 +1,6 @@
 import { subjectOfInput, unknownClusters } from '../../../client/recoveries/scenario-input.ts';
 import { checkInput } from '../../../config/check-input.ts';
+import { catalogue } from '../../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../../workflows/scenarios/index.ts';
@@ -28,7 +29,8 @@ export const startOperations: readonly Operation[] = scenarios.map((scenario) =>
     async handle({ starts, inventory }, { caller, body, headers }) {
       const key = parseIdempotencyKey(headers['idempotency-key']);
       const input = buildStartInput(scenario, body as RecoveryInput, caller, Object.keys(inventory.clusters));
-      requireRole(caller, 'operator', subjectOfInput(scenario.slug, input), `start-${scenario.slug}`);
+      const role = catalogue[scenario.slug].exposesData?.(input) ? 'admin' : 'operator';
+      requireRole(caller, role, subjectOfInput(scenario.slug, input), `start-${scenario.slug}`);
       const { repeated, ...started } = await starts.start(`${caller.issuer} ${caller.actor}`, key, scenario, input);
       return {
         body: started,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '@temporalio/client';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findBaseline } from '../../../activities/databases/activities.ts';
+import { findBaseline } from '../../../activities/databases/baselines.ts';
 import type { CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { listEarlierDrills } from '../../../activities/drills/earlier-drills.ts';
 import { dropPreparedData, prepareData, swapData } from '../../../activities/etcd/agent/data/restore-data.ts';

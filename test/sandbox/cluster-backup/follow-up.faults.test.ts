@@ -123,7 +123,7 @@ it('checks, tests and copies each scheduled backup once, without an approval', {
   const before = await prod.api.get(resources.configMaps, record);
   expect((await followUp()).result).toMatchObject({ status: 'nothing-to-do' });
   expect(await prod.api.get(resources.configMaps, record)).toEqual(before);
-  expect(await rekindle('list')).toEqual([]);
+  expect(await rekindle('list')).toMatchObject([{ scenario: 'restore-test', result: 'recovered' }]);
 });
 
 it('does nothing that the inventory does not declare', async () => {

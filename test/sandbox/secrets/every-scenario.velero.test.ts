@@ -201,6 +201,7 @@ const steps: readonly Readonly<Partial<Record<Slug, () => Promise<RecoveryStatus
   {
     undo: () => run('undo', { recovery: 'volume-rebind/prod/unknown' }),
     cleanup: () => run('cleanup', {}),
+    'restore-test': () => run('restore-test', { namespace, pvc: 'data-redis-0' }),
     'etcd-backup': () => run('etcd-backup', {}),
     'config-backup': () => run('config-backup', {}),
     'cluster-backup': () => run('cluster-backup', {}),
@@ -286,7 +287,7 @@ it('every scenario, readiness, runbook and alerts leave no secret anywhere', { t
   }
   const saved = { 'cluster-backup': 'recovered', 'consistency-check': 'recovered', 'etcd-backup': 'recovered' };
   expect(ends).toEqual([
-    { ...saved, undo: 'refused', cleanup: 'nothing-to-do', 'config-backup': 'recovered' },
+    { ...saved, undo: 'refused', cleanup: 'nothing-to-do', 'restore-test': 'recovered', 'config-backup': 'recovered' },
     {
       ...{ 'namespace-restore': 'recovered', 'cross-cluster-restore': 'recovered', 'node-replacement': 'recovered' },
       // Refused in words that quote a Secret, and planned alone.

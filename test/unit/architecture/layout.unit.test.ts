@@ -24,6 +24,7 @@ const activityGroups = [
     'kasten',
     'backup-tools',
     'volume-staging',
+    'restore-tests',
     'volume-sets',
     'drills',
   ],

@@ -3,6 +3,7 @@ import type { InventoryActivities } from '../../../activities/admission/contract
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { KastenActivities } from '../../../activities/kasten/contract.ts';
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
+import type { RestoreTestActivities } from '../../../activities/restore-tests/contract.ts';
 import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
@@ -62,3 +63,4 @@ export const { finishOffsiteCopy } = proxyActivities<OffsiteActivities>({
   retry: { ...changing.retry, maximumAttempts: 30 },
 });
 export const { releaseOffsiteSource, discardOffsiteCopies } = proxyActivities<OffsiteActivities>(undoing);
+export const { findMissingTestPermissions } = proxyReads<RestoreTestActivities>(reading);

@@ -1,20 +1,28 @@
 /**
- * Once a day, one PVC is restored from the new backup into a scratch namespace, mounted and deleted. Readiness reads
- * the result.
+ * Tests the restore of a backup's PVCs in turn. The scenario restore-test starts the database on an EBS snapshot. Any other
+ * copy is only mounted, as is a snapshot without that scenario's permissions. Readiness reads the results.
  */
+import { condition, ParentClosePolicy, startChild } from '@temporalio/workflow';
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { workflowId, workflowType } from '../../../contracts/restore-test.ts';
+import { describeParent, isAlreadyStarted } from '../../engine/child-recovery.ts';
+import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { findClaimCopies, findMissingStagingRights, readClaimShape } from '../../shared/volumes/proxies.ts';
 import { checkStagingPermissions, stageCopy, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
 import type { BackupPlanData, BackupStepState } from './model.ts';
-import { readRestoreTests, recordRestoreTest } from './proxies.ts';
+import { findMissingTestPermissions, readRestoreTests, recordRestoreTest } from './proxies.ts';
 import { check, savedClaims } from './safeguards.ts';
 
 /** Less than a day, so that a daily backup that ends early is still tested. */
-const restMs = 20 * 3_600_000;
+export const restMs = 20 * 3_600_000;
+const dayMs = 24 * 3_600_000;
+/** A longer test continues alone and records its own result, so that it holds up no backup. */
+const testWaitMs = 10 * 60_000;
 
 /** The least recently tested PVC; null if any PVC was tested today. `now` is in milliseconds since the epoch. */
 export function nextSample(claims: readonly string[], tests: readonly RestoreTest[], now: number): string | null {
@@ -22,6 +30,29 @@ export function nextSample(claims: readonly string[], tests: readonly RestoreTes
   const last = (claim: string) => times.get(claim) ?? 0;
   if (claims.some((claim) => now - last(claim) < restMs)) return null;
   return claims.toSorted((one, other) => last(one) - last(other))[0] ?? null;
+}
+
+/**
+ * Today's PVCs, least recently tested first. `sizes`: GiB by PVC. One that exceeds the budget is tested alone, and
+ * then uses up the budget of the following days.
+ */
+export function listWithinBudget(
+  sizes: ReadonlyMap<string, number>,
+  tests: readonly RestoreTest[],
+  gibPerDay: number,
+  now: number,
+): string[] {
+  const times = new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
+  const pvcs = [...sizes].map(([claim, size]) => ({ claim, size, age: now - (times.get(claim) ?? 0) }));
+  const recent = pvcs.filter(({ size, age }) => age < restMs + (Math.ceil(size / gibPerDay) - 1) * dayMs);
+  let spent = recent.reduce((sum, { size }) => sum + size, 0);
+  const due: string[] = [];
+  for (const { claim, size } of pvcs.filter((one) => !recent.includes(one)).sort((one, other) => other.age - one.age)) {
+    if (spent > 0 && spent + size > gibPerDay) break;
+    spent += size;
+    due.push(claim);
+  }
+  return due;
 }
 
 export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): Step[] {
@@ -45,7 +76,10 @@ export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, c
         );
       if (claim === null) return `no test is due${unreadable}`;
       const backup = memory.outcome?.backup.name ?? '';
-      memory.tested = await testRestore(cluster, { claim, backup, saved: saved.get(claim) }, memory, context);
+      const sample = { claim, backup, veleroNamespace, saved: saved.get(claim) };
+      const tested = await testRestore(cluster, sample, memory, context);
+      if (tested === null) return `${claim}: its test has not finished, and records its own result${unreadable}`;
+      memory.tested = tested;
     }
     await recordRestoreTest({ ...place, veleroNamespace, test: memory.tested });
     return `${memory.tested.claim}: ${memory.tested.detail}${unreadable}`;
@@ -62,14 +96,67 @@ export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, c
   ];
 }
 
-/** Sets `memory.staged` before it creates the scratch namespace, which the caller deletes. */
+interface Sample {
+  /** `namespace/name` */
+  readonly claim: string;
+  readonly backup: string;
+  readonly veleroNamespace: string;
+  readonly saved: SavedVolume | undefined;
+}
+
+/** Null if the test is still running, or gave way to a recovery. */
 export async function testRestore(
   cluster: string,
-  {
-    claim,
-    backup,
-    saved,
-  }: { readonly claim: string; readonly backup: string; readonly saved: SavedVolume | undefined },
+  sample: Sample,
+  memory: Pick<BackupStepState, 'staged'>,
+  context: ScenarioContext,
+): Promise<RestoreTest | null> {
+  const { claim, saved, veleroNamespace } = sample;
+  if (!(await canStartDatabase(cluster, saved))) return mountCopy(cluster, sample, memory, context);
+  const began = new Date().toISOString();
+  const result = await runScenario(cluster, claim, context);
+  if (result === null || result.status === 'cancelled') return null;
+  const stored = await readRestoreTests({ cluster, veleroNamespace });
+  const recorded = stored.filter((one) => 'claim' in one).find((one) => one.claim === claim && one.at >= began);
+  // The scenario records nothing for a PVC that it cannot test.
+  return recorded ?? mountCopy(cluster, sample, memory, context);
+}
+
+async function canStartDatabase(cluster: string, saved: SavedVolume | undefined): Promise<boolean> {
+  if (!saved?.handle?.startsWith('snap-') || saved.moved || !flags.restoreTestStartsDatabase.isOn()) return false;
+  const missing = await tryRead(() => findMissingTestPermissions({ cluster }));
+  return missing.kind === 'answer' && missing.answer.length === 0;
+}
+
+/** Null while it runs. */
+async function runScenario(cluster: string, claim: string, context: ScenarioContext): Promise<RecoveryResult | null> {
+  const [namespace = '', pvc = ''] = claim.split('/');
+  const input = { cluster, namespace, pvc, approval: 'automatic', reason: `follows ${context.workflowId}` };
+  let result: RecoveryResult | null = null;
+  try {
+    const child = await startChild<(input: object) => Promise<RecoveryResult>>(workflowType, {
+      workflowId: workflowId(input),
+      args: [input],
+      memo: describeParent(),
+      parentClosePolicy: ParentClosePolicy.ABANDON,
+    });
+    let hasEnded = false;
+    const ended = child.result().finally(() => {
+      hasEnded = true;
+    });
+    // It is not awaited after the time limit.
+    ended.catch(() => {});
+    if (await condition(() => hasEnded, testWaitMs)) result = await ended;
+  } catch (error) {
+    if (!isAlreadyStarted(error)) throw error;
+  }
+  return result;
+}
+
+/** Sets `memory.staged` before it creates the scratch namespace, which the caller deletes. */
+async function mountCopy(
+  cluster: string,
+  { claim, backup, saved }: Sample,
   memory: Pick<BackupStepState, 'staged'>,
   context: ScenarioContext,
 ): Promise<RestoreTest> {

@@ -1,9 +1,11 @@
+import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { readOnce } from '../../engine/concurrency.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
+import { checkRestoreTests } from '../../shared/database-checks/failed-tests.ts';
 import { checkKeptDatabases } from '../../shared/database-checks/kept-databases.ts';
 import { createJoinedCheck } from '../../shared/operators/databases.ts';
 import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
@@ -220,4 +222,15 @@ function createKeptDataCheck(work: CommonRestorePlanData, state: State, { recove
       return { ...about, ...(await checkKeptDatabases({ cluster, recoveryId, baselines, writtenConfig: kept })) };
     },
   };
+}
+
+/** The restore tests are recorded under the namespaces' names in the backup. */
+export async function checkTestsOfBackup(
+  { cluster, dataFrom = 'unknown', targets, namespaceMapping, claimsWithData }: RestorePlanData,
+  context: ScenarioContext,
+): Promise<Precondition[]> {
+  if (!claimsWithData) return [];
+  const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
+  const namespaces = targets?.map((name) => former.get(name) ?? name) ?? null;
+  return checkRestoreTests({ cluster, dataFrom, namespaces }, context);
 }

@@ -40,7 +40,7 @@ import {
 } from './steps.ts';
 import { assessTools } from './tools/assess.ts';
 import { chooseTool } from './tools/choose.ts';
-import { checks } from './verify.ts';
+import { checks, checkTestsOfBackup } from './verify.ts';
 
 /** Restores namespaces from the backup of whichever tool has the newest data. */
 export async function namespaceRestore(
@@ -60,7 +60,6 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlan, R
   target: (input) => restoreTarget(input, input.backup ?? 'latest'),
   assess: assessTools,
   decide: chooseTool,
-  dryRun: async (work, context) => ('points' in work ? [] : dryRunVolumes(work, context)),
   ...chooseRoute((plan: RestorePlan): RestoreRoute<RestorePlan> => ('points' in plan ? fromKasten : fromVelero)),
   outcomeScope: (input, { velero }, work) =>
     getRestoreOutcomeScope(input, work !== null && 'points' in work ? null : (velero?.survey ?? null)),
@@ -76,6 +75,10 @@ const common: Pick<RestoreRoute<RestorePlan>, 'identify' | 'scopes' | 'memory' |
 const fromVelero: RestoreRoute<RestorePlanData> = {
   ...common,
   outline: (plan, { velero }, { input }) => (velero ? outlinePlan(plan, velero, input) : { routine: [] }),
+  dryRun: async (plan, context) => [
+    ...(await dryRunVolumes(plan, context)),
+    ...(await checkTestsOfBackup(plan, context)),
+  ],
   steps: listRestoreSteps,
   verify: checks,
   restoredFrom: restoredFromVelero,

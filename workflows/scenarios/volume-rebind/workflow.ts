@@ -3,6 +3,7 @@ import type { ContinueAsNewState } from '../../engine/carry.ts';
 import { runRecovery } from '../../engine/run-recovery.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { chooseRoute, type Route } from '../../engine/scenario.ts';
+import { checkRestoreTests } from '../../shared/database-checks/failed-tests.ts';
 import { listSecretRestartSteps } from '../../shared/secrets/steps.ts';
 import { listSecretChecks } from '../../shared/secrets/verify.ts';
 import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
@@ -63,6 +64,8 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlan, Re
 
 const rebindVolume: RebindRoute<RebindPlanData> = {
   outline: outlinePlan,
+  dryRun: ({ cluster, dataFrom, namespace, claim }, context) =>
+    checkRestoreTests({ cluster, dataFrom, namespaces: [namespace], pvcs: [`${namespace}/${claim}`] }, context),
   identify: identifyPlan,
   scopes: listVolumeScopes,
   memory: createStepState,

@@ -26,6 +26,7 @@ export async function checkProtection(
     storage: [],
     proofs: [],
   } as const;
-  const { findings = [] } = evaluateReadiness(cluster, facts, Date.now()).protection ?? {};
-  return { findings: findings.filter(({ applications }) => applications.length > 0), obstacles: listObstacles(seen) };
+  const { findings = [], applications = [] } = evaluateReadiness(cluster, facts, Date.now()).protection ?? {};
+  const ofApplications = findings.filter((finding) => finding.applications.length > 0);
+  return { findings: ofApplications, applications, obstacles: listObstacles(seen) };
 }

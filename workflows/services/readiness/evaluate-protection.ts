@@ -93,9 +93,24 @@ export function evaluateProtection(
       lastGoodBackupAt,
       lastGoodBackupExpiresAt: lastGoodBackupAt === null ? null : expiresAt,
       lastGoodCopyAt: findEarliest(withData.map((one) => copied.get(one.name) ?? null)),
+      ...findLastTest(withData, seen?.tests),
     };
   });
   return { applications, findings: toFindings([...ofTargets, ...others], formatRemedy) };
+}
+
+function findLastTest(
+  targets: readonly AnsweredTarget[],
+  stored: BackupPreviews['tests'],
+): Pick<ApplicationProtection, 'lastTest'> {
+  const pvcs = new Set(targets.flatMap(({ kind, name }) => (kind === 'claim' ? name : [])));
+  const passed = (stored?.kind === 'answer' ? stored.answer : []).flatMap((one) =>
+    'claim' in one && pvcs.has(one.claim) && one.measured ? { at: one.at, ...one.measured } : [],
+  );
+  const at = findEarliest(passed.map((one) => one.at));
+  if (at === null || passed.length < pvcs.size) return {};
+  const seconds = Math.max(...passed.map((one) => one.seconds));
+  return { lastTest: { at, seconds, dataLossSeconds: Math.max(...passed.map((one) => one.dataLossSeconds)) } };
 }
 
 /** `unknown` comes first, because it keeps the application's earlier findings open. */

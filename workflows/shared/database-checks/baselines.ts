@@ -43,7 +43,14 @@ export async function baselineOf(
   const before = dataFrom === 'now' ? null : dataFrom;
   const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
   const wanted = checks.map(({ namespace, name }) => ({ namespace: former.get(namespace) ?? namespace, name }));
-  const found = await searchBaseline({ cluster: source, region, bucket, before, checks: wanted });
+  const found = await searchBaseline({
+    cluster: source,
+    region,
+    bucket,
+    before,
+    checks: wanted,
+    ...(before !== null && { withTests: true }),
+  });
   return { ...found, baseline: found.baseline === null ? null : mapNamespaces(found.baseline, namespaceMapping) };
 }
 

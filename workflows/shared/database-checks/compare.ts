@@ -45,25 +45,39 @@ const systemCollection = /^rows [^.]+\.system\.(?!js$)/;
 /** Earlier releases counted no rows above this size. */
 const formerCountLimitBytes = 256 * 1024 * 1024;
 
+export interface ComparisonOptions {
+  /** The data was restored, so the baseline is of another time unless a restore test counted that very data. */
+  readonly isRestored?: boolean;
+  /** The counts are those of a restore test, which may read every table. */
+  readonly isCopy?: boolean;
+}
+
 /** Compares each count with the baseline, within the check's tolerance. */
 export function compare(
   { namespace, name, kind, tolerancePercent }: LocatedCheck,
   { figures, uncounted = [], expiring = [], partitioned = [], coverage }: CheckAnswer,
   measure: Measure,
+  { isRestored = false, isCopy = false }: ComparisonOptions = {},
 ): Comparison {
   if (measure === null) return nothing;
   if (measure === 'none-found') return { ...nothing, open: ['there is no baseline to compare with'] };
   const known = measure.checks.find((one) => one.namespace === namespace && one.name === name);
   if (known === undefined)
     return { ...nothing, open: [`the baseline of ${formatTime(measure.recordedAt)} does not include this check`] };
-  const when = `the baseline of ${formatTime(known.recordedAt ?? measure.recordedAt)}`;
+  const { tested } = known;
+  const when = `the ${tested ? 'tested restore point' : 'baseline'} of ${formatTime(known.recordedAt ?? measure.recordedAt)}`;
+  const isOfOtherTime = isRestored && tested?.isSamePoint !== true;
+  // Production's user may not see every table that a test has counted.
+  const isOptional = tested !== undefined && !isCopy;
   const counted = Object.entries(known.figures).flatMap(([figure, before]) => {
     const [, unit = '', target = ''] = compared.exec(figure) ?? [];
     // Keys with a TTL are expected to expire.
     const superseded = unit === 'keys' && `persistent-keys ${target}` in known.figures;
     const isObsolete =
       temporaryTable.test(figure) || (kind === 'mongodb' && systemCollection.test(figure) && !(figure in figures));
-    return unit === '' || superseded || isObsolete ? [] : [{ figure, unit, target, before }];
+    return unit === '' || superseded || isObsolete || (isOptional && unit === 'rows' && !(figure in figures))
+      ? []
+      : [{ figure, unit, target, before }];
   });
   const losses: { figure: string; text: string }[] = [];
   const moved: string[] = [];
@@ -82,7 +96,8 @@ export function compare(
       const text = `${target} has ${now} of ${before} ${describeUnit(unit)}`;
       const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
       const mayEmpty = isTransient(target, known.figures) || expiring.includes(figure);
-      if (isLive && (isSmallFall(before, now) || mayEmpty)) moved.push(text);
+      const isMovement = isSmallFall(before, now) || (isOfOtherTime && !isCollapse(before, now, tested !== undefined));
+      if (isLive && (isMovement || mayEmpty)) moved.push(text);
       else if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
       else losses.push({ figure, text });
     }
@@ -114,6 +129,15 @@ function isDatedPartition(figure: string, partitioned: readonly string[]): boole
 /** Less than a tenth, or up to five rows of a table that keeps at least half. */
 function isSmallFall(before: number, now: number): boolean {
   return before - now < before / 10 || before - now <= Math.min(5, now);
+}
+
+/** A table of this many rows can lose most of them in ordinary use. */
+const smallTableRows = 30;
+
+/** For counts of another time. An operator vouches for a baseline, but a test records whatever the night's backup had. */
+function isCollapse(before: number, now: number, isOfTest: boolean): boolean {
+  if (before <= smallTableRows) return now < before / 4;
+  return !isOfTest || now < before / 2;
 }
 
 /** A table that may empty at any time. Many deletions alone do not show that: a small table of orders may have a retention period. */

@@ -15,6 +15,8 @@ export interface EvaluationOptions {
   readonly purpose?: 'compare' | 'recovery' | 'record';
   /** The inventory requires data checks, so a recovery may leave nothing unread. */
   readonly isRequired?: boolean;
+  /** The answer is that of a restore test's copy. */
+  readonly isCopy?: boolean;
 }
 
 /**
@@ -33,7 +35,10 @@ export function evaluateCheck(
   // A server that did not answer has no counts to compare.
   const [first] = answer.findings;
   const isSilent = answer.findings.length === 1 && (first?.outcome === 'unknown' || first?.passing === true);
-  const comparison = compare(check, answer, isSilent ? null : measure);
+  const comparison = compare(check, answer, isSilent ? null : measure, {
+    isRestored: options.restored === true,
+    isCopy: options.isCopy === true,
+  });
   const findings = answer.findings.map((one) => reduceToNote(one, comparison, options));
   const title = check.name.includes(server) || check.kind === 'command' ? check.name : `${check.name}: ${server}`;
   const failed = findings.filter(({ outcome }) => outcome === 'disproved');

@@ -2,7 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { DatabaseActivities, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
-import { changing, reading, waiting } from '../../engine/retries.ts';
+import { changing, reading, shortReadOptions, waiting } from '../../engine/retries.ts';
 
 /** The longest timeout that the inventory allows for a check. */
 const longestCheckSeconds = 86_400;
@@ -13,7 +13,8 @@ const usualCheckSeconds = 3_600;
 
 export const { locateChecks } = proxyActivities<DatabaseActivities>(reading);
 export const { findBaseline } = proxyActivities<DatabaseActivities>(withBucketRetries(reading));
-export const { saveBaseline } = proxyActivities<DatabaseActivities>(changing);
+export const { findFailedTests } = proxyReads<DatabaseActivities>(shortReadOptions);
+export const { saveBaseline, saveTestedPoint } = proxyActivities<DatabaseActivities>(changing);
 /** The activity times out first, with a specific message. */
 export const { runCheck, waitForInitialization } = proxyActivities<DatabaseActivities>(
   waiting(longestScanSeconds + 30),

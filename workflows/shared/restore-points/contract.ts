@@ -7,7 +7,7 @@ import type { InstalledTool } from '../../../activities/backup-tools/contract.ts
 import type { OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
 import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
-import type { Finding } from '../../../contracts/protection/contract.ts';
+import type { ApplicationProtection, Finding } from '../../../contracts/protection/contract.ts';
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 import type { BackupChanges } from '../../../contracts/restore-points/changes.ts';
 
@@ -136,6 +136,8 @@ export interface ClusterBackups {
   readonly archives?: readonly WalArchive[];
   /** The findings of the readiness check that need no restore plan, for the critical namespaces in scope. */
   readonly findings?: readonly Finding[];
+  /** From the same check. */
+  readonly applications?: readonly ApplicationProtection[];
   /** Only if they were requested. */
   readonly changes?: BackupChanges;
 }

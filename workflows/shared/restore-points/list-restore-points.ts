@@ -24,7 +24,7 @@ import {
 } from './proxies.ts';
 import { summarizeRestorePoints } from './summarize.ts';
 
-export interface ProtectionCheck extends Required<Pick<ClusterBackups, 'findings'>> {
+export interface ProtectionCheck extends Required<Pick<ClusterBackups, 'findings' | 'applications'>> {
   readonly obstacles: PointObstacles;
 }
 
@@ -73,7 +73,7 @@ export async function listRestorePoints(
 
 function withFindings(listing: ClusterBackups, check: ReadResult<ProtectionCheck>): ClusterBackups {
   return check.kind === 'answer'
-    ? { ...listing, findings: check.answer.findings }
+    ? { ...listing, findings: check.answer.findings, applications: check.answer.applications }
     : { ...listing, unread: [...listing.unread, `KMS keys and the files of backups: ${check.because}`] };
 }
 
@@ -82,11 +82,12 @@ export async function readPvcCopies(
   cluster: string,
   paths: readonly string[],
   { settings, recoveryId, workflowId }: ScenarioContext,
+  depth: { readonly keep?: number } = {},
 ): Promise<PointFacts> {
   const { veleroNamespace } = await readVeleroSettings({ cluster });
   const [place, identity, wanted] = [{ cluster, veleroNamespace }, { recoveryId, workflowId }, new Set(paths)];
   const health = await tryRead(() => readVeleroHealth({ ...place, ...identity, limitSeconds: healthSeconds }));
-  const velero = await readVeleroFacts(place, health, null, {}, identity);
+  const velero = await readVeleroFacts(place, health, null, depth, identity);
   const claims = velero.standing.claims.filter((claim) => wanted.has(pathOf(claim)));
   const namespaces = [...new Set(claims.map(({ namespace }) => namespace))];
   const copies = await listVolumeCopies({
@@ -95,6 +96,7 @@ export async function readPvcCopies(
     settings,
     claims,
     saved: velero.saved,
+    depth,
     namespaces,
   });
   return { ...velero, ...copies, standing: { ...velero.standing, claims, namespaces } };

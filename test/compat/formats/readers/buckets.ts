@@ -3,10 +3,10 @@ import { gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import type { S3Regions } from '../../../../activities/aws/s3/port.ts';
-import { findBaseline } from '../../../../activities/databases/activities.ts';
+import { findBaseline } from '../../../../activities/databases/baselines.ts';
 import { createEtcdActivities, type EtcdDependencies } from '../../../../activities/etcd/cluster/activities.ts';
 import { readCopiedHistories } from '../../../../activities/offsite/lineage-marks.ts';
-import { listCopiedBackups, readManifest } from '../../../../activities/offsite/stored-copies.ts';
+import { Manifests } from '../../../../activities/offsite/manifests.ts';
 import { readReplaced } from '../../../../activities/restore/apply/replaced.ts';
 import { readList } from '../../../../activities/restore/core/stored-list.ts';
 import { CheckpointFolder } from '../../../../activities/storage/checkpoints/activities.ts';
@@ -22,6 +22,7 @@ import { parseInventory } from '../../../../config/load.ts';
 import { parseArchiveUri, readArchive } from '../../../../worker/host-files/archive.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
+import { asUnversionedBucket } from '../../../adapters/unversioned-bucket.ts';
 import { bucketWith, type Fixture, loadFixtures, loadKeys, type ReleaseName } from '../fixtures.ts';
 import { holder, runbook } from '../subjects.ts';
 import {
@@ -89,7 +90,7 @@ const reportsIn = (fixtures: Fixtures) => fixtures.filter(({ key }) => key.endsW
 const destinationWith = (fixtures: Fixtures) => ({
   settings: { cluster: 'prod' },
   location: { bucket: fixtures[0].bucket },
-  bucket: { objects: bucketWith(fixtures) },
+  bucket: asUnversionedBucket(fixtures[0].bucket, bucketWith(fixtures)),
 });
 
 /** The lineage records in the off-site bucket, as a failover from the release's copy reads them. */
@@ -109,8 +110,10 @@ export const offsiteLineage: FormatReader = {
 export const bucketReaders = {
   'offsite-manifest': {
     async open(fixtures) {
-      const to = destinationWith(fixtures);
-      return Promise.all((await listCopiedBackups(to)).map((backup) => readManifest(to, backup)));
+      const manifests = new Manifests(destinationWith(fixtures));
+      return Promise.all(
+        (await manifests.listBackups()).map(async (backup) => (await manifests.read(backup))?.manifest),
+      );
     },
     expected: (fixtures) => fixtures.map(parseUnsigned),
     newer: newerJson,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findBaseline, saveBaseline } from '../../../../activities/databases/activities.ts';
+import { findBaseline, saveBaseline } from '../../../../activities/databases/baselines.ts';
 import { KeyRing } from '../../../../config/keys/key-ring.ts';
 import { FakeS3Region } from '../../../adapters/fake-s3.ts';
 

@@ -286,10 +286,10 @@ describe('the list of all runs', () => {
     for (const { workflowId, runId } of first.runs) await history.report(workflowId, runId);
     expect([first.runs.length, first.runs[0]?.startedAt, first.more]).toEqual([50, hour(4_999), true]);
     // Ten calls for the 10,000 objects, and one for each of the other thirteen scenarios.
-    expect(world.calls).toEqual({ list: 23, get: 50 });
+    expect(world.calls).toEqual({ list: 24, get: 50 });
     const last = await history.page({ cluster: 'prod', limit: 50, offset: 4_950 });
     expect([last.runs.at(-1)?.startedAt, last.more]).toEqual([hour(0), false]);
-    expect(world.calls).toEqual({ list: 23, get: 100 });
+    expect(world.calls).toEqual({ list: 24, get: 100 });
   });
 
   it('for a period has every run that started in it, whenever it was uploaded', async () => {

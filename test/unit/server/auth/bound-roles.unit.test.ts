@@ -18,6 +18,7 @@ const demanded: Partial<Record<Slug, object>> = {
   'cross-cluster-restore': { fromCluster: 'dr', toCluster: 'prod', backup: 'latest' },
   'recovery-drill': { drillCluster: 'dr', backup: 'latest' },
   'consistency-check': { namespace: 'a' },
+  'restore-test': { namespace: 'a' },
   'zone-evacuation': { zone: 'us-east-1a' },
 };
 const inputOf = (slug: Slug) => ({ cluster: 'prod', ...demanded[slug] });
@@ -118,4 +119,20 @@ describe('a role that is bound to clusters or scenarios', () => {
     expect(scheduled).toEqual({ scenario: 'recovery-drill', clusters: ['prod', 'dr'] });
     expect(subjectOf('api-request/prod', 'all')).toEqual({ scenario: null, clusters: [] });
   });
+});
+
+it('only an admin starts a restore test that keeps its copy', async () => {
+  const api = served({ clusters: two });
+  const start = async (token, more) =>
+    (
+      await api.call(
+        'POST',
+        '/v1/recoveries/restore-test',
+        token,
+        { ...inputOf('restore-test'), ...more },
+        { 'idempotency-key': 'k' },
+      )
+    ).statusCode;
+  expect(await start('approver', { keepSeconds: 60 })).toBe(403);
+  expect([await start('admin', { keepSeconds: 60 }), await start('operator', {})]).toEqual([202, 202]);
 });

@@ -101,8 +101,10 @@ async function runRestoreTest({ cluster, plan, outcome, context }: Pass, test: P
   const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
   const staging: { staged?: true } = {};
   try {
-    const tested = await testRestore(cluster, test, staging, context);
-    await recordRestoreTest({ ...place, veleroNamespace: plan.policy.veleroNamespace, test: tested });
+    const { veleroNamespace } = plan.policy;
+    const tested = await testRestore(cluster, { ...test, veleroNamespace }, staging, context);
+    if (tested === null) return;
+    await recordRestoreTest({ ...place, veleroNamespace, test: tested });
     const others = outcome.failedTests.filter(({ claim }) => claim !== test.claim);
     outcome.failedTests = tested.outcome === 'proved' ? others : [...others, tested];
     outcome.evidence.push(...(await verifyAll(restoreTestChecks({ tested }))).evidence);

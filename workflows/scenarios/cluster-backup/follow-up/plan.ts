@@ -1,7 +1,7 @@
 /** The planner of a follow-up. A pass that finds nothing new downloads none of a backup's files. */
 
 import type { BackupPolicyFacts } from '../../../../activities/admission/contract.ts';
-import type { RestoreTest } from '../../../../activities/velero/backup/contract.ts';
+import type { RestoreTest, SavedVolume } from '../../../../activities/velero/backup/contract.ts';
 import type { FollowUpState, PolicyBackup } from '../../../../activities/velero/follow-up/contract.ts';
 import { findLastCopies, hasData } from '../../../../contracts/last-copies.ts';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
@@ -10,9 +10,10 @@ import { tryRead } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import { pathOf } from '../../../shared/restore-points/found-point.ts';
 import { readVeleroSettings } from '../../../shared/velero/proxies.ts';
+import { findSnapshots } from '../../../shared/volumes/proxies.ts';
 import { planDestinations } from '../offsite.ts';
 import { readBackupPolicy, readOffsiteTargets, readRestoreTests } from '../proxies.ts';
-import { nextSample } from '../restore-test.ts';
+import { listWithinBudget, nextSample, restMs } from '../restore-test.ts';
 import { BackupChecker, describeUnread } from './check-backups.ts';
 import type { FollowUpInput } from './contract.ts';
 import {
@@ -36,7 +37,8 @@ export async function planFollowUp(input: FollowUpInput, context: ScenarioContex
   if (holder !== null && (await isRunning(holder))) return { heldBy: holder.workflowId };
   const now = Date.now();
   const identity = { recoveryId: context.recoveryId, workflowId: context.workflowId };
-  const checker = new BackupChecker(cluster, policy, context.settings.region, identity);
+  const { region } = context.settings;
+  const checker = new BackupChecker(cluster, policy, region, identity);
   const { checked, obstacle } = await checkNewBackups(checker, backups, now);
   const checkedNow = new Set(checked.map(({ name }) => name));
   const canSearch = policy.keepLastGood && obstacle === null;
@@ -48,7 +50,16 @@ export async function planFollowUp(input: FollowUpInput, context: ScenarioContex
   const isNew = latest !== undefined && latest.uid !== record.state.newest;
   const stored = pruneState(record.state, policy, targets);
   const current = isNew ? { ...stored, newest: latest.uid, required: [] } : stored;
-  const { retests, ...tests } = await planTest({ cluster, policy, checker, latest, isNew, state: current, now });
+  const { retests, ...tests } = await planTest({
+    cluster,
+    region,
+    policy,
+    checker,
+    latest,
+    isNew,
+    state: current,
+    now,
+  });
   const state = { ...current, retests };
   const destinations = planDestinations(targets.filter((target) => isCopyDue(target, state)));
   const requirements = latest === undefined ? [] : listDueRequirements(policy, state, now);
@@ -109,6 +120,7 @@ async function searchLastCopies(checker: BackupChecker, candidates: readonly str
 
 interface TestFacts {
   readonly cluster: string;
+  readonly region: string;
   readonly policy: BackupPolicyFacts;
   readonly checker: BackupChecker;
   /** The newest checked backup that has data. */
@@ -118,33 +130,53 @@ interface TestFacts {
   readonly now: number;
 }
 
-/** A pass tests one PVC: with a new backup the daily sample, or else one whose last test did not pass. */
-async function planTest({ cluster, policy, checker, latest, isNew, state, now }: TestFacts) {
+/** A pass tests one PVC: with a new backup the first that is due, and then the others in turn. */
+async function planTest(facts: TestFacts) {
+  const { cluster, policy, checker, latest, isNew, state, now } = facts;
   type Planned = Pick<FollowUpPlan, 'test' | 'failedTests'> & Pick<FollowUpState, 'retests'>;
   if (!policy.restoreTest) return { test: null, failedTests: [], retests: [] } satisfies Planned;
   const stored = await readRestoreTests({ cluster, veleroNamespace: policy.veleroNamespace });
   const tests = stored.filter((one): one is RestoreTest => 'claim' in one);
   const notPassed = tests.filter(({ outcome }) => outcome !== 'proved');
-  const own = new Set(isNew || notPassed.length > 0 ? (await checker.listClaims()).map(pathOf) : []);
+  const needsClaims = isNew || notPassed.length + state.retests.length > 0;
+  const own = new Set(needsClaims ? (await checker.listClaims()).map(pathOf) : []);
   const failedTests = notPassed.filter(({ claim }) => own.has(claim));
-  const hasFailed = (claim: string): boolean => failedTests.some((test) => test.claim === claim);
-  const waiting = state.retests.filter(hasFailed);
+  // A test covers all PVCs of its pod.
+  const hasJustPassed = (claim: string): boolean =>
+    tests.some((one) => one.claim === claim && one.outcome === 'proved' && now - Date.parse(one.at) < restMs);
+  const waiting = state.retests.filter((claim) => own.has(claim) && !hasJustPassed(claim));
   if (latest === undefined || (!isNew && waiting.length === 0))
     return { test: null, failedTests, retests: [] } satisfies Planned;
   const saved = await checker.listUsable(latest.name);
   const usable = [...own].filter((claim) => saved.has(claim));
-  const sample = isNew
-    ? nextSample(
-        usable.filter((claim) => !hasFailed(claim)),
-        tests,
-        now,
-      )
-    : null;
+  const candidates = usable.filter((claim) => !failedTests.some((test) => test.claim === claim));
   const [claim, ...retests] = isNew
-    ? [...(sample === null ? [] : [sample]), ...listRetests(failedTests, usable, now)]
+    ? [...(await listSamples(facts, candidates, saved, tests)), ...listRetests(failedTests, usable, now)]
     : waiting;
   const test = claim === undefined ? null : { claim, backup: latest.name, saved: saved.get(claim) };
   return { test, failedTests, retests } satisfies Planned;
+}
+
+/** A budget goes to the critical namespaces, if the policy has any. */
+async function listSamples(
+  { cluster, region, policy, now }: TestFacts,
+  claims: readonly string[],
+  saved: ReadonlyMap<string, SavedVolume>,
+  tests: readonly RestoreTest[],
+): Promise<string[]> {
+  if (typeof policy.restoreTest !== 'object') return [nextSample(claims, tests, now) ?? []].flat();
+  const { gibPerDay } = policy.restoreTest;
+  const applications = await listApplications(cluster, policy);
+  const wanted = claims.filter(
+    (claim) => applications.length === 0 || applications.includes(claim.split('/')[0] ?? ''),
+  );
+  const getHandle = (claim: string): string => saved.get(claim)?.handle ?? '';
+  const snapshotHandles = wanted.map(getHandle).filter((handle) => handle.startsWith('snap-'));
+  const { candidates = [] } = snapshotHandles.length === 0 ? {} : await findSnapshots({ region, snapshotHandles });
+  const sizes = new Map(candidates.map(({ snapshotId, sizeGiB }) => [snapshotId, sizeGiB]));
+  // The size of any other copy is not known, so it takes a whole day.
+  const byClaim = new Map(wanted.map((claim) => [claim, sizes.get(getHandle(claim)) ?? gibPerDay]));
+  return listWithinBudget(byClaim, tests, gibPerDay, now);
 }
 
 async function listApplications(cluster: string, { namespaces }: BackupPolicyFacts): Promise<string[]> {

@@ -21,7 +21,7 @@ function render(name) {
   if (name === 'readiness') return [wrapLines([...renderLosses(run, plain), ...renderFixes(run, plain)], width)];
   const ended = renderBriefProgress(run, 0, plain, width);
   // A backup or a check does not ask, so its plan is not shown.
-  const asks = run.plan && !['check', 'cluster-backup', 'etcd-backup', 'drill'].includes(name);
+  const asks = run.plan && !['check', 'cluster-backup', 'etcd-backup', 'drill', 'restore-test'].includes(name);
   return asks ? [renderBriefPlan(run.plan, plain, run, width), ended] : [ended];
 }
 

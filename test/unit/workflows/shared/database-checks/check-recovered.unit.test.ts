@@ -58,6 +58,7 @@ it('data that was restored elsewhere is measured by what was counted in the clus
     {
       ...{ cluster: 'prod', region: 'r', bucket: 'of-prod', before: '2026-01-02T00:00:00Z' },
       checks: [{ namespace: 'shop', name: 'orders' }],
+      withTests: true,
     },
   ]);
   expect(result).toMatchObject({

@@ -262,6 +262,21 @@ describe('findings', () => {
     ]);
   });
 
+  it('a budget tests as many critical PVCs as fit, and the others on the next day', async () => {
+    const world = new FollowUpWorld({ restoreTest: { gibPerDay: 25 } }, ['shop/a', 'shop/b', 'shop/c', 'other/d']);
+    const listTested = async () => {
+      const passes = [await world.pass(), await world.pass(), await world.pass()];
+      return passes.flatMap(({ evidence }) =>
+        evidence.flatMap(({ target }) => /test of PVC (.*)/.exec(target)?.[1] ?? []),
+      );
+    };
+    world.takeBackup('first');
+    expect(await listTested()).toEqual(['shop/a', 'shop/b']);
+    wait(24);
+    world.takeBackup('second');
+    expect((await listTested())[0]).toBe('shop/c');
+  });
+
   it('a pass that cannot run leaves the others open, and the next one resolves it', async () => {
     const world = new FollowUpWorld();
     world.failing.set('readFollowUp', 'forbidden');
