@@ -116,7 +116,7 @@ it('runs from the command line, in its own words', async () => {
   const planned = await run('bin/rekindle.js', ...start, '--dry-run', '--wait');
   expect(planned.output).toContain('Restore the previous ReplicaSet');
   const ended = await run('bin/rekindle.js', ...start, '--approval', 'automatic', '--wait');
-  expect(ended).toMatchObject({ code: 0, output: expect.stringMatching(/Rolled back.*Deployment web/) });
+  expect(ended).toMatchObject({ code: 0, output: expect.stringMatching(/^rolled back: Deployment web$/m) });
   expect(planned.output + ended.output).not.toContain('Velero');
 });
 
