@@ -82,7 +82,9 @@ export async function fillSql(access: ClusterAccess, server: DeployedServer, row
 /** A collection `orders` in the database `shop`, with that many documents. */
 export function fillMongodb(access: ClusterAccess, server: DeployedServer, count: number, password?: string) {
   const documents = `[...Array(${Math.trunc(count)}).keys()].map((_id) => ({ _id }))`;
-  return mongodbScript(access, server, `db.getSiblingDB('shop').orders.insertMany(${documents})`, password);
+  // Otherwise a snapshot that follows at once may lack them.
+  const insert = `db.getSiblingDB('shop').orders.insertMany(${documents}, { writeConcern: { j: true } })`;
+  return mongodbScript(access, server, insert, password);
 }
 
 /** Runs a script of MongoDB's shell as root. */
