@@ -180,9 +180,9 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
     const target = { Bucket: offsiteBucket, Key: 'manifests/prod/forged.json' };
     const stored = await s3.send(new PutObjectCommand({ ...target, Body: JSON.stringify(forged) }));
     const { report, log } = await restore(files, { dryRun: true });
-    expect(report.plan?.summary, log).toContain(name);
-    expect(log).toMatch(/forged\.json is not trusted/);
     await s3.send(new DeleteObjectCommand({ ...target, VersionId: stored.VersionId }));
+    expect(report.plan?.summary, log).toContain(name);
+    expect(report.plan?.approvalBecause, log).toMatch(/forged\.json is not trusted/);
   });
 
   it('rows that a rollback discarded do not come back with the newest copy', async () => {
