@@ -1,9 +1,11 @@
 /** The disasters. Each causes its loss, runs the documented command, and returns the run with the faults that the oracle finds. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { deleteVolumeBehind } from '../../sandbox/faults/volume-deleted.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
+import { listLeftovers } from '../worlds/restore-test-world.ts';
 import { listVolumes, readFile, writeData } from './data.ts';
 import type { Ground } from './ground.ts';
 import { type Installation, patience } from './installation.ts';
@@ -166,12 +168,25 @@ async function drill({ ground, app, saved, newer }: Situation) {
   };
 }
 
+/** Every volume must pass, each database by starting. */
+async function testRestore({ ground, app, newer }: Situation) {
+  const run = await ground.recover('test-restore', '-c', 'prod', '-n', app.namespace);
+  const faults = (await listVolumes(app)).flatMap(({ pvc, engine }) => {
+    const check = run.report?.evidence.find(({ target }) => target === `PVC ${app.namespace}/${pvc}`);
+    if (check === undefined) return `PVC ${pvc} was not tested`;
+    return engine && check.detail.startsWith('read ') ? `the database on PVC ${pvc} was not started` : [];
+  });
+  const left = await listLeftovers(ground.prod, run.report?.recoveryId ?? '');
+  return { run, faults: [...faults, ...left, ...(await judge(app, newer))] };
+}
+
 const onStandby = (play) => (situation: Situation) => situation.ground.useStandby(() => play(situation));
 
 /** `wide` cases have a backup with the release's cluster-scoped objects. The others have one of the namespace alone. */
 export const cases = {
+  'restore-test': { play: testRestore, wide: false, needsVolume: true },
   deleted: { play: deleteNamespace, wide: false },
-  volume: { play: loseVolume, wide: false },
+  volume: { play: loseVolume, wide: false, needsVolume: true },
   uninstalled: { play: uninstall, wide: true },
   rollback: { play: rollBack, wide: true },
   copy: { play: copyNamespace, wide: true },

@@ -2,6 +2,8 @@
 
 import { resolve } from 'node:path';
 import pLimit from 'p-limit';
+import { listRbac } from '../../config/rbac.ts';
+import { applyObjects } from '../../sandbox/cluster/apply-objects.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import bringUpToDate from '../built.ts';
 import { readOptions } from '../read-options.ts';
@@ -19,8 +21,8 @@ const usage = `npm run test:apps [-- [DIR] options]
                     helm template RELEASE CHART --include-crds -n placeholder-ns > RELEASE.yaml
   --only A,B        only these applications
   --cases A,B       run these on every application: ${allCases.join(', ')}
-                    By default, five applications get all of them, the others the first four,
-                    and a file RELEASE+VARIANT.yaml only loses a volume.
+                    By default, five applications get all of them, the others the first five,
+                    and a file RELEASE+VARIANT.yaml is only tested and loses a volume.
   --agreement       instead, compare each recovery with what readiness and a dry run predicted
   --deploy TOOL     helm4 (default), helm3, or apply for kubectl apply --server-side
   --parallel N      applications at once (default 4)
@@ -67,7 +69,7 @@ function planRows() {
   const stock = applications.filter(({ name }) => !name.includes('+'));
   const sample = [1, 2, 3, 4, 5].map((fifth) => stock[Math.ceil((stock.length * fifth) / 5) - 1]);
   const getDefaults = (one) =>
-    stock.includes(one) ? allCases.slice(0, sample.includes(one) ? undefined : 4) : ['volume'];
+    stock.includes(one) ? allCases.slice(0, sample.includes(one) ? undefined : 5) : ['restore-test', 'volume'];
   return (values.agreement ? stock : applications).map((application) => ({
     application,
     names: values.agreement ? [] : chosen || getDefaults(application),
@@ -122,6 +124,7 @@ try {
   const hasStandby = rows.some(({ names }) => names.includes('failover') || names.includes('drill'));
   await sandbox.up({ extras: ['install', hasStandby ? 'dr' : 'velero'], etcdTools: false });
   const ground = await openGround(sandbox, { hasStandby });
+  await applyObjects(sandbox.kubeconfigPath, 'prod', listRbac(['restore-test'], null));
   await enlargeNodes(ground);
   const longestFirst = rows.toSorted((one, other) => other.names.length - one.names.length);
   const releases = new Set(longestFirst.map(({ application }) => application.release));

@@ -43,7 +43,7 @@ export async function* runCases(ground: Ground, application: Application, names:
       }
       const volumes = await listVolumes(app);
       const hasVolume = volumes.length > 0;
-      if (name === 'volume' && !hasVolume) return { verdict: 'no volume', details: [] };
+      if (cases[name].needsVolume && !hasVolume) return { verdict: 'no volume', details: [] };
       prepared ??= await prepare(app, cases[name].wide);
 
       verdict = 'error';
@@ -55,7 +55,7 @@ export async function* runCases(ground: Ground, application: Application, names:
       verdict = 'next deploy fails';
       await app.deploy();
       verdict = 'next backup fails';
-      const next = later.find((one) => one !== 'volume' || hasVolume);
+      const next = later.find((one) => !cases[one].needsVolume || hasVolume);
       prepared = await prepare(app, cases[next]?.wide ?? false);
       return { verdict: 'right', details: [] };
     } catch (error) {

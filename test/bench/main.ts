@@ -16,6 +16,7 @@ import { benchFollowUp } from './follow-up/bench.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
 import { benchRestorePoints } from './restore-points/bench.ts';
+import { benchRestoreTest } from './restore-test.ts';
 import { benchRto, rtoCaseNames } from './rto/bench.ts';
 import { benchScale } from './scale/bench.ts';
 import { keepOtherRows, replaceSection } from './sections.ts';
@@ -25,7 +26,7 @@ import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | follow-up | restore-points | server | scale | files | cli | temporal-cloud [options]
+const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | follow-up | restore-points | restore-test | server | scale | files | cli | temporal-cloud [options]
 
 rto:
   --cases C,...      ${rtoCaseNames.join(', ')} (default all); each has its own sandbox
@@ -41,8 +42,8 @@ charts:
 soak:
   --minutes N        duration (default 60)
 
-volume-rebind:
-  --rounds N         recoveries behind each median (default 5)
+volume-rebind, restore-test:
+  --rounds N         runs behind each median (default 5)
 
 etcd-restore:
   --rounds N         restores of a small snapshot behind each median; a third of them of a large one (default 5)
@@ -130,6 +131,7 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
   'volume-rebind': onGround((ground) => benchVolumeRebind(ground, rounds)),
+  'restore-test': onGround((ground) => benchRestoreTest(ground, rounds)),
   'restore-points': (sandbox) => benchRestorePoints(sandbox, [100, 1_000]),
   sizes: (sandbox) => benchSizes(sandbox, values.gib.split(',').map(Number)),
   charts: (sandbox) => benchCharts(sandbox, values.charts),

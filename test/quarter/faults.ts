@@ -27,11 +27,14 @@ export interface FaultKind {
   readonly layer: Layer;
   /** Two faults of one resource never overlap, because one repair would undo the other fault. */
   readonly resource: string;
+  /** Default: in every cluster. */
+  canOccur?(cluster: Cluster): boolean;
   inject(context: FaultContext): Injection | Promise<Injection>;
 }
 
 const never = Number.MAX_SAFE_INTEGER;
 const hasEbs = ({ pvcs }: Application) => pvcs.some(({ keyArn }) => keyArn !== undefined);
+const hasCopies = ({ profile }: Cluster) => profile.copy !== undefined;
 const listCritical = ({ applications }: Cluster) => applications.filter(({ rpoHours }) => rpoHours !== null);
 
 function listPolicyBackups({ velero }: Cluster, application: Application) {
@@ -327,6 +330,30 @@ export const faultKinds: readonly FaultKind[] = [
     }),
   },
   {
+    name: 'backups-cannot-start',
+    layer: 'backup',
+    resource: 'data',
+    // Only a restore test can show it.
+    canOccur: ({ profile }) => profile.policies.default.restoreTest !== undefined,
+    inject({ cluster, random }) {
+      const { policies } = cluster.profile;
+      const victim = random.pick(listCritical(cluster).filter((one) => hasEbs(one) && !(one.name in policies)));
+      const { name, writer } = random.pick(victim.pvcs.filter(({ keyArn }) => keyArn !== undefined));
+      const isInNextBackup = showsInNextBackup(cluster, 6 * hour, 'Completed');
+      return {
+        description: `the database on PVC ${victim.name}/${name} keeps its files outside the volume`,
+        cause: /holds no database/,
+        affects: (application) => application === victim,
+        isEvident: (application) => victim.pvcs.some((pvc) => pvc.name === name) && isInNextBackup(application),
+        repair: changeNewSnapshots(
+          cluster,
+          cluster.place,
+          (one) => one.data.writer === writer && set(one, { data: { ...one.data, cannotStart: true } }),
+        ),
+      };
+    },
+  },
+  {
     name: 'files-deleted',
     layer: 'backup',
     resource: 'files',
@@ -403,6 +430,7 @@ export const faultKinds: readonly FaultKind[] = [
     name: 'copies-denied',
     layer: 'copy',
     resource: 'copies',
+    canOccur: hasCopies,
     inject: ({ cluster }) => ({
       description: 'the off-site account denies CopySnapshot',
       cause: /UnauthorizedOperation/,
@@ -414,6 +442,7 @@ export const faultKinds: readonly FaultKind[] = [
     name: 'copies-in-error',
     layer: 'copy',
     resource: 'copies',
+    canOccur: hasCopies,
     inject: ({ cluster }) => ({
       description: 'off-site snapshots end in state error',
       cause: /Given key ID is not accessible/,

@@ -62,7 +62,7 @@ export class Generator {
     await sleepAbout(random.between(day, 3 * day));
     while (Date.now() < this.#lastRepairAt - day) {
       const possible = this.#kinds.filter(
-        ({ resource, layer }) => !busy.has(resource) && (layer !== 'copy' || cluster.profile.copy),
+        ({ resource, canOccur }) => !busy.has(resource) && (canOccur?.(cluster) ?? true),
       );
       const fewest = Math.min(...possible.map((kind) => this.#counts.get(kind) ?? 0));
       const kind = random.pick(possible.filter((one) => (this.#counts.get(one) ?? 0) === fewest));

@@ -1,4 +1,5 @@
 /** Starts Rekindle as a worker and `schedules apply` do, on the simulated systems. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { createAllActivities } from '../../worker/wiring.ts';
 import { workflowIndex } from '../../worker/workflow-index.ts';
 import { workerAccount } from './aws/sdk.ts';
 import type { Cluster } from './cluster/cluster.ts';
+import { simulateTestCopies } from './cluster/test-copies.ts';
 import { thinFollowUps } from './follow-ups.ts';
 import { buildInventory, getHeartbeatVariable } from './profiles.ts';
 import { runSchedule } from './temporal/schedules.ts';
@@ -27,7 +29,7 @@ export async function startProduct(
   const ports = new Map(clusters.map(({ name, api }) => [name, api.connectWorker(name)]));
   const connectClusters = () => ({ cluster: (name) => ports.get(name), bulk: (name) => ports.get(name) });
   const activities = createAllActivities(settings, temporal as never, { connectClusters } as never);
-  temporal.activities = withDirectActivities(activities);
+  temporal.activities = withDirectActivities({ ...activities, ...simulateTestCopies(clusters[0].cloud) });
   for (const cluster of clusters) {
     const error = await applySchedules(temporal, cluster);
     if (error !== undefined) throw error;

@@ -1,10 +1,17 @@
 /** The simulated clusters, and the inventory that their platform team wrote. */
 import type { Place } from './aws/cloud.ts';
 
+interface Policy {
+  readonly schedule: string;
+  readonly ttlHours: number;
+  readonly namespaces?: readonly string[];
+  readonly restoreTest?: { readonly gibPerDay: number };
+}
+
 export interface ClusterProfile extends Place {
   readonly name: string;
   readonly checkEveryHours: number;
-  readonly policies: Readonly<Record<string, { schedule: string; ttlHours: number; namespaces?: readonly string[] }>>;
+  readonly policies: Readonly<Record<string, Policy>>;
   /** The destination of the policy `default`. */
   readonly copy?: Place;
   /** The applications of the first day, each with the StorageClasses of its PVCs. */
@@ -25,7 +32,7 @@ export const profiles: readonly ClusterProfile[] = [
     region: 'us-east-1',
     checkEveryHours: 12,
     policies: {
-      default: { schedule: '0 2 * * *', ttlHours: 168 },
+      default: { schedule: '0 2 * * *', ttlHours: 168, restoreTest: { gibPerDay: 500 } },
       payments: { schedule: '30 */6 * * *', ttlHours: 48, namespaces: ['payments'] },
     },
     applications: { payments: ['restricted'], billing: ['gp3'], portal: [] },

@@ -75,6 +75,34 @@ export async function startFollowUp(
   }
 }
 
+/**
+ * Starts a run of its own that this recovery's approval covers, and waits at most `waitMs` for it. Returns null if it is still running, or
+ * if another run has its ID.
+ */
+export async function runDetached(
+  { workflowType, workflowId, input }: ChildRecovery,
+  waitMs: number,
+): Promise<PartResult | null> {
+  try {
+    const child = await startChild<Recovery>(workflowType, {
+      workflowId,
+      args: [{ ...input, approval: 'automatic', reason: `follows ${workflowInfo().workflowId}` }],
+      memo: describeParent(),
+      parentClosePolicy: ParentClosePolicy.ABANDON,
+    });
+    let hasEnded = false;
+    const ended = child.result().finally(() => {
+      hasEnded = true;
+    });
+    // It is not awaited after the time limit.
+    ended.catch(() => {});
+    return (await condition(() => hasEnded, waitMs)) ? await ended : null;
+  } catch (error) {
+    if (isAlreadyStarted(error)) return null;
+    throw error;
+  }
+}
+
 /** A client can set a memo, but not a parent. */
 export function findFollowUpDetails<Details>(): Details | undefined {
   const { parent, memo } = workflowInfo();

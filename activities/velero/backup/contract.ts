@@ -154,7 +154,8 @@ export interface BackupActivities {
   /** Returns the backups that are now kept at least until `until`. */
   keepLastCopies(input: KeepCopiesInput): Promise<readonly string[]>;
   readRestoreTests(input: VeleroTarget): Promise<readonly StoredRestoreTest[]>;
-  recordRestoreTest(input: Input<typeof backupInputs.recordRestoreTest>): Promise<void>;
+  /** Returns an earlier failure that this test does not clear, and that is recorded in its place. */
+  recordRestoreTest(input: Input<typeof backupInputs.recordRestoreTest>): Promise<RestoreTest | null>;
   readVeleroInstallation(input: VeleroTarget): Promise<VeleroInstallation>;
   readBackupStanding(input: BackupInventoryInput): Promise<BackupInventory>;
   listFileCopies(input: Input<typeof backupInputs.listFileCopies>): Promise<FileCopies>;
@@ -172,6 +173,8 @@ export const restoreTest = z.object({
   at: z.iso.datetime(),
   outcome: z.enum(['proved', 'disproved', 'unknown']),
   detail: words,
+  /** The scenario restore-test has judged the data. A test that only mounts a volume cannot. */
+  hasReadData: z.exactOptional(z.literal(true)),
   /** Set if a pod has started on the data: the time until it answered, and the age of the data. */
   measured: z.exactOptional(z.object({ seconds: z.number().min(0), dataLossSeconds: z.number().min(0) })),
 });

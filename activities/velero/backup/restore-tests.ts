@@ -4,6 +4,7 @@ import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
 import { checkFormat, formats, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { truncate } from '../../../lib/text.ts';
 import { recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
@@ -57,17 +58,29 @@ export async function readTests(
   return [...tests, ...[...problems].map((unreadable) => ({ unreadable }))];
 }
 
+const notRepeated = 'Not checked since: ';
+
+/** Data that has failed a test stays failed until a test has read it again. Pure. */
+function findUnclearedFailure(earlier: RestoreTest | undefined, test: RestoreTest): RestoreTest | null {
+  if (earlier?.outcome !== 'disproved' || !earlier.hasReadData || test.hasReadData) return null;
+  const failure = truncate(earlier.detail.split(`. ${notRepeated}`)[0] ?? '', 160);
+  return restoreTest.parse({ ...earlier, at: test.at, detail: `${failure}. ${notRepeated}${test.detail}` });
+}
+
 /** Keeps the lines of a newer release, and drops damaged ones. */
 export async function recordTest(
   store: TestStore,
   input: Parameters<BackupActivities['recordRestoreTest']>[0],
-): Promise<void> {
+): Promise<RestoreTest | null> {
   const { cluster, keys } = store;
   const { test, veleroNamespace: namespace } = input;
   const metadata = { namespace, name, annotations: recoveryAnnotations(input) };
   const record = await cluster.read(kinds.configMap, metadata);
   const { tests: earlier, newerLines } = parseTests(store, namespace, record);
-  const tests = [test, ...earlier.filter(({ claim }) => claim !== test.claim)].slice(0, maxTests - newerLines.length);
+  const previous = earlier.find(({ claim }) => claim === test.claim);
+  const failure = findUnclearedFailure(previous, test);
+  const others = earlier.filter(({ claim }) => claim !== test.claim);
+  const tests = [failure ?? test, ...others].slice(0, maxTests - newerLines.length);
   const version = formats['restore-test'].current;
   const lines = [
     ...tests.map((one) => JSON.stringify(signRecord(keys, placeOf(store), { version, ...one }))),
@@ -76,4 +89,5 @@ export async function recordTest(
   const body = { metadata, data: { tests: lines.join('\n') } };
   if (record === null) await cluster.create(kinds.configMap, body);
   else await cluster.patch(kinds.configMap, metadata, body, { resourceVersion: record.metadata.resourceVersion ?? '' });
+  return failure;
 }

@@ -4,6 +4,8 @@
 export interface Data {
   readonly writer: string;
   readonly writtenUntil: number;
+  /** The database's files are not among them. */
+  readonly cannotStart?: true;
 }
 
 export interface Place {

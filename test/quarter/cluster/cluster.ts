@@ -93,7 +93,7 @@ export class Cluster {
     const [name, node] = [`db${this.#count}`, this.#nodes[this.#count % this.#nodes.length]];
     const labels = { app: name };
     const containers = [
-      { name: 'db', image: 'example.com/store:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+      { name: 'db', image: 'postgres:16.4', volumeMounts: [{ name: 'data', mountPath: '/var/lib/postgresql/data' }] },
     ];
     const claimSpec = { accessModes: ['ReadWriteOnce'], storageClassName, resources: { requests: capacity } };
     const { metadata: owner } = this.api.add(kinds.statefulSet, {

@@ -29,7 +29,7 @@ export function restore(
       weakest: `PVC ${name}`,
       losesFrom: Math.max(
         createdAt,
-        ...volumes.filter((data) => data.writer === writer).map((data) => data.writtenUntil),
+        ...volumes.filter((data) => data.writer === writer && !data.cannotStart).map((data) => data.writtenUntil),
       ),
     })),
   ];

@@ -7,7 +7,7 @@ import { encode, type TemporalService } from './service.ts';
 export async function runSchedule(
   temporal: TemporalService,
   { options }: DesiredSchedule,
-  isWanted: (due: number) => boolean,
+  isWanted: (due: number) => boolean | Promise<boolean>,
 ): Promise<never> {
   const { workflowType, workflowId: prefix, args } = options.action;
   let isRunning = false;
@@ -15,7 +15,7 @@ export async function runSchedule(
   for (let due = getNextTime(options.spec, Date.now()); ; due = getNextTime(options.spec, due)) {
     await sleepUntil(due);
     while (!temporal.isUp) await sleep(minute);
-    if (isRunning || Date.now() - due > Number(options.policies.catchupWindow) || !isWanted(due)) continue;
+    if (isRunning || Date.now() - due > Number(options.policies.catchupWindow) || !(await isWanted(due))) continue;
     const workflowId = `${prefix}-${timestamp(due)}`;
     isRunning = true;
     const request = { workflowType: String(workflowType), workflowId, arguments: encode(args), lastCompletionResult };

@@ -19,12 +19,13 @@ async function describeVolume(id: string): Promise<Volume | undefined> {
 }
 
 /** Of the mounted volume and with its tags, as Data Lifecycle Manager takes it. */
-export async function createSnapshot(VolumeId: string): Promise<void> {
+export async function createSnapshot(VolumeId: string): Promise<string> {
   const TagSpecifications = [{ ResourceType: 'snapshot' as const, Tags: (await describeVolume(VolumeId))?.Tags }];
   const { SnapshotId = '' } = await ec2.send(new CreateSnapshotCommand({ VolumeId, TagSpecifications }));
   const state = async () =>
     (await ec2.send(new DescribeSnapshotsCommand({ SnapshotIds: [SnapshotId] }))).Snapshots?.[0]?.State;
   await until('the snapshot', async () => (await state()) === 'completed');
+  return SnapshotId;
 }
 
 /** EC2 deletes only a detached volume. The pod keeps its mount, and its I/O fails. */

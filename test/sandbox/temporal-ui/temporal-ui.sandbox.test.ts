@@ -157,16 +157,20 @@ it('with codec keys, the UI starts, pauses, approves, resumes and retries a reco
   await page.getByTestId('start-workflow-button').click();
   await progressUntil(recovery, 'the question for an approval', awaitsApproval);
   const run = `${encodeURIComponent(recovery.workflowId)}/${(await recovery.describe()).runId}`;
+  // Loading the page is most of this test's time, so a message is sent from the page that offered it.
+  let isFresh = false;
   const open = () => page.goto(`${sandbox.temporalUiUrl}/namespaces/${namespace}/workflows/${run}/user-metadata`);
   const copy = async (update: string) => {
     await open();
+    isFresh = true;
     const offered = page.frameLocator('iframe[title="output"]').locator('code', { hasText: `"message": "${update}"` });
     return { ...JSON.parse(await offered.textContent()), actor: 'jo@example.com' };
   };
   // The page has each element twice, for narrow and for wide windows.
   const visible = (locator) => locator.filter({ visible: true }).first();
   const send = async (update: string, message: object, refusal?: RegExp) => {
-    await open();
+    if (!isFresh) await open();
+    isFresh = false;
     await visible(page.getByText('More Actions', { exact: true })).click();
     await visible(page.getByText('Send an Update', { exact: true })).click();
     await visible(page.getByTestId('update-select-button')).click();
@@ -201,7 +205,8 @@ it('with codec keys, the UI starts, pauses, approves, resumes and retries a reco
   expect(await recovery.result()).toMatchObject({ status: 'recovered' });
   expect(await readOrders(podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' }))).toEqual(table);
   await page.close();
-}, 300_000);
+  // Each wait has its own limit. Together they take 3 min beside a build.
+}, 900_000);
 
 it('the name of a scenario works as its workflow type, and an unknown type does not block its target', async () => {
   await recovery.terminate('its target is needed');

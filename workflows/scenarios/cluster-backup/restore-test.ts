@@ -1,13 +1,7 @@
-/**
- * Tests the restore of a backup's PVCs in turn. The scenario restore-test starts the database on an EBS snapshot. Any other
- * copy is only mounted, as is a snapshot without that scenario's permissions. Readiness reads the results.
- */
-import { condition, ParentClosePolicy, startChild } from '@temporalio/workflow';
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
-import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { workflowId, workflowType } from '../../../contracts/restore-test.ts';
-import { describeParent, isAlreadyStarted } from '../../engine/child-recovery.ts';
+import { runDetached } from '../../engine/child-recovery.ts';
 import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -24,9 +18,14 @@ const dayMs = 24 * 3_600_000;
 /** A longer test continues alone and records its own result, so that it holds up no backup. */
 const testWaitMs = 10 * 60_000;
 
+/** By PVC. A time in the future would postpone its tests. */
+function getTestTimes(tests: readonly RestoreTest[], now: number): Map<string, number> {
+  return new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
+}
+
 /** The least recently tested PVC; null if any PVC was tested today. `now` is in milliseconds since the epoch. */
 export function nextSample(claims: readonly string[], tests: readonly RestoreTest[], now: number): string | null {
-  const times = new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
+  const times = getTestTimes(tests, now);
   const last = (claim: string) => times.get(claim) ?? 0;
   if (claims.some((claim) => now - last(claim) < restMs)) return null;
   return claims.toSorted((one, other) => last(one) - last(other))[0] ?? null;
@@ -42,7 +41,7 @@ export function listWithinBudget(
   gibPerDay: number,
   now: number,
 ): string[] {
-  const times = new Map(tests.map(({ claim, at }) => [claim, Date.parse(at)] as const).filter(([, at]) => at <= now));
+  const times = getTestTimes(tests, now);
   const pvcs = [...sizes].map(([claim, size]) => ({ claim, size, age: now - (times.get(claim) ?? 0) }));
   const recent = pvcs.filter(({ size, age }) => age < restMs + (Math.ceil(size / gibPerDay) - 1) * dayMs);
   let spent = recent.reduce((sum, { size }) => sum + size, 0);
@@ -81,7 +80,7 @@ export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, c
       if (tested === null) return `${claim}: its test has not finished, and records its own result${unreadable}`;
       memory.tested = tested;
     }
-    await recordRestoreTest({ ...place, veleroNamespace, test: memory.tested });
+    memory.tested = (await recordRestoreTest({ ...place, veleroNamespace, test: memory.tested })) ?? memory.tested;
     return `${memory.tested.claim}: ${memory.tested.detail}${unreadable}`;
   };
   const removal = stagingUndo(place);
@@ -114,7 +113,9 @@ export async function testRestore(
   const { claim, saved, veleroNamespace } = sample;
   if (!(await canStartDatabase(cluster, saved))) return mountCopy(cluster, sample, memory, context);
   const began = new Date().toISOString();
-  const result = await runScenario(cluster, claim, context);
+  const [namespace = '', pvc = ''] = claim.split('/');
+  const input = { cluster, namespace, pvc };
+  const result = await runDetached({ workflowType, workflowId: workflowId(input), input }, testWaitMs);
   if (result === null || result.status === 'cancelled') return null;
   const stored = await readRestoreTests({ cluster, veleroNamespace });
   const recorded = stored.filter((one) => 'claim' in one).find((one) => one.claim === claim && one.at >= began);
@@ -126,31 +127,6 @@ async function canStartDatabase(cluster: string, saved: SavedVolume | undefined)
   if (!saved?.handle?.startsWith('snap-') || saved.moved || !flags.restoreTestStartsDatabase.isOn()) return false;
   const missing = await tryRead(() => findMissingTestPermissions({ cluster }));
   return missing.kind === 'answer' && missing.answer.length === 0;
-}
-
-/** Null while it runs. */
-async function runScenario(cluster: string, claim: string, context: ScenarioContext): Promise<RecoveryResult | null> {
-  const [namespace = '', pvc = ''] = claim.split('/');
-  const input = { cluster, namespace, pvc, approval: 'automatic', reason: `follows ${context.workflowId}` };
-  let result: RecoveryResult | null = null;
-  try {
-    const child = await startChild<(input: object) => Promise<RecoveryResult>>(workflowType, {
-      workflowId: workflowId(input),
-      args: [input],
-      memo: describeParent(),
-      parentClosePolicy: ParentClosePolicy.ABANDON,
-    });
-    let hasEnded = false;
-    const ended = child.result().finally(() => {
-      hasEnded = true;
-    });
-    // It is not awaited after the time limit.
-    ended.catch(() => {});
-    if (await condition(() => hasEnded, testWaitMs)) result = await ended;
-  } catch (error) {
-    if (!isAlreadyStarted(error)) throw error;
-  }
-  return result;
 }
 
 /** Sets `memory.staged` before it creates the scratch namespace, which the caller deletes. */

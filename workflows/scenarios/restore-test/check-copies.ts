@@ -191,6 +191,7 @@ async function recordLastTests({ plan, place, state }: Test, copy: Copy): Promis
     const test = {
       ...{ claim: `${namespace}/${pvc}`, backup: copy.snapshots[index]?.snapshotId ?? '', outcome, detail },
       at: new Date().toISOString(),
+      ...(outcome !== 'unknown' && { hasReadData: true as const }),
       ...(outcome === 'proved' && { measured: { seconds: copy.state.seconds ?? 0, dataLossSeconds } }),
     };
     try {

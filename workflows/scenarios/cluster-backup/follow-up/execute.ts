@@ -102,9 +102,9 @@ async function runRestoreTest({ cluster, plan, outcome, context }: Pass, test: P
   const staging: { staged?: true } = {};
   try {
     const { veleroNamespace } = plan.policy;
-    const tested = await testRestore(cluster, { ...test, veleroNamespace }, staging, context);
-    if (tested === null) return;
-    await recordRestoreTest({ ...place, veleroNamespace, test: tested });
+    const found = await testRestore(cluster, { ...test, veleroNamespace }, staging, context);
+    if (found === null) return;
+    const tested = (await recordRestoreTest({ ...place, veleroNamespace, test: found })) ?? found;
     const others = outcome.failedTests.filter(({ claim }) => claim !== test.claim);
     outcome.failedTests = tested.outcome === 'proved' ? others : [...others, tested];
     outcome.evidence.push(...(await verifyAll(restoreTestChecks({ tested }))).evidence);

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { RestoreTest } from '../../../../../activities/velero/backup/contract.ts';
 import { readTests, recordTest, type TestStore } from '../../../../../activities/velero/backup/restore-tests.ts';
@@ -38,4 +38,31 @@ it.each([
   const test = { ...passed, claim: 'blog/data' };
   await recordTest(store, { cluster: 'prod', veleroNamespace: 'velero', recoveryId: 'r', workflowId: 'w', test });
   expect(await read(store)).toEqual([test]);
+});
+
+describe('after the data of a PVC has failed', () => {
+  const failed = { ...passed, backup: 'snap-1', outcome: 'disproved', detail: 'no database', hasReadData: true };
+  const record = (store, test) =>
+    recordTest(store, { cluster: 'prod', veleroNamespace: 'velero', recoveryId: 'r', workflowId: 'w', test });
+  const at = '2026-01-02T00:00:00Z';
+
+  it('neither a mount nor a test that could not run clears the failure', async () => {
+    const store = storeWith(signRecord(keys, 'restore-tests/prod', failed));
+    for (const test of [{ outcome: 'unknown', detail: 'no node fits' }, { outcome: 'disproved' }, {}]) {
+      const kept = { ...failed, at, detail: `no database. Not checked since: ${test.detail ?? 'mounted'}` };
+      expect(await record(store, { ...passed, at, ...test })).toEqual(kept);
+      expect(await read(store)).toEqual([kept]);
+    }
+  });
+
+  it('a test that reads the data does', async () => {
+    const store = storeWith(signRecord(keys, 'restore-tests/prod', failed));
+    const test = { ...passed, at, hasReadData: true };
+    expect([await record(store, test), await read(store)]).toEqual([null, [test]]);
+  });
+
+  it('a mount still clears a failed mount', async () => {
+    const store = storeWith(signRecord(keys, 'restore-tests/prod', { ...passed, outcome: 'disproved' }));
+    expect([await record(store, passed), await read(store)]).toEqual([null, [passed]]);
+  });
 });
