@@ -1,8 +1,10 @@
 answers() { [ ! -s "$work/exit-code" ] && grep -qsi 'waiting for connections' "$log"; }
 answers && finish started 'it was running'
 
-find_marker 'file WiredTiger.turtle' -name WiredTiger.turtle
-data=${marker%/WiredTiger.turtle}
+# The server keeps a second WiredTiger instance under _tmp, which has no catalog.
+find_marker 'file _mdb_catalog.wt' -name _mdb_catalog.wt
+data=${marker%/_mdb_catalog.wt}
+[ -s "$data/WiredTiger.turtle" ] || finish failed "$data/WiredTiger.turtle is missing or empty"
 find_server mongod
 
 # The server stops unless these match the layout of the files.
