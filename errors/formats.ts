@@ -39,6 +39,7 @@ export const formats = {
   baseline: { title: 'baseline', current: 1, unversioned: 1 },
   runbook: { title: 'runbook', current: 1, unversioned: 1 },
   'matched-namespaces': { title: 'matched namespaces', current: 1, unversioned: 1 },
+  'step-times': { title: 'step times', current: 1, unversioned: 1 },
   'restore-test': { title: 'restore test result', current: 1, unversioned: 1 },
   'follow-up': { title: 'follow-up record', current: 1, unversioned: 1 },
   'workload-hold': { title: 'workload hold', current: 1, unversioned: 1 },

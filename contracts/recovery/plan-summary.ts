@@ -247,15 +247,21 @@ function describeDowntime(plan: Plan, scenario: string, pending: string, words: 
   return none(beforeEstimate === undefined ? downtime.none : `${downtime.none}. ${beforeEstimate} about ${estimate}`);
 }
 
+/** Follows an estimate. */
+export function describeBasis(basis: Plan['estimateBasis']): string {
+  if (basis === undefined) return '';
+  return basis === 'measured' ? ' (from earlier runs)' : ' (a guess)';
+}
+
 /** Smaller volumes reach their full speed within minutes anyway. */
 const minSlowGiB = 10;
 
-function withDataTimes(downtime: Answer, { assumptions = [], initialization }: Plan): Answer {
+function withDataTimes(downtime: Answer, { assumptions = [], initialization, estimateBasis }: Plan): Answer {
   const speed = initialization === undefined ? [] : [`Full disk speed: ${describeFullSpeed(initialization)}`];
   const isDetail =
     initialization?.seconds === null && initialization.billedGiB === 0 && initialization.largestGiB < minSlowGiB;
   const sentences = [
-    downtime.text,
+    downtime.state === 'known' ? `${downtime.text}${describeBasis(estimateBasis)}` : downtime.text,
     ...(assumptions.length === 0 ? [] : [`This assumes ${assumptions.join(', and ')}`]),
     ...(isDetail ? [] : speed),
   ];

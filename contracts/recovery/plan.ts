@@ -20,6 +20,10 @@ export interface PlanStep {
   /** The title of the rollback; null if there is none. */
   readonly undo: string | null;
   readonly expectedSeconds: number;
+  /** The estimate that a measured `expectedSeconds` has replaced. */
+  readonly defaultSeconds?: number;
+  /** Steps with the same value take about the same time in every scenario. */
+  readonly timedAs?: 'create-volumes' | 'start-pods';
   /** Why earlier steps are not rolled back once this step has begun; null for every other step. */
   readonly pointOfNoReturn: string | null;
   /** It starts together with the previous step. */
@@ -192,6 +196,8 @@ export interface Plan extends Omit<PlanDraft, 'preconditions'> {
   readonly recoveryTimeSeconds: number;
   /** The part of that time in which the application is stopped. Absent unless data is copied while it still runs. */
   readonly downtimeSeconds?: number;
+  /** Whether earlier runs in this cluster have measured these estimates. Absent if they were not consulted. */
+  readonly estimateBasis?: 'measured' | 'guess';
   /** What these estimates assume. */
   readonly assumptions?: readonly string[];
 }

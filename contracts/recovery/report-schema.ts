@@ -144,6 +144,8 @@ const plan = z.object({
       effect: z.enum(['read', 'create', 'change', 'delete']),
       undo: text.nullable(),
       expectedSeconds: z.number(),
+      defaultSeconds: z.exactOptional(z.number()),
+      timedAs: z.exactOptional(z.enum(['create-volumes', 'start-pods'])),
       pointOfNoReturn: text.nullable(),
       concurrent: z.literal(true).exactOptional(),
       deletes: z.exactOptional(deletion),
@@ -159,6 +161,9 @@ const plan = z.object({
   downtimeSeconds: z
     .exactOptional(z.number())
     .describe('Estimated downtime, if data is copied while the application runs.'),
+  estimateBasis: z
+    .exactOptional(z.enum(['measured', 'guess']))
+    .describe('Whether earlier runs have measured the estimates.'),
   assumptions: z.exactOptional(texts),
   initialization: z
     .exactOptional(

@@ -81,10 +81,3 @@ export async function openBenchGround(
 export async function removeWorlds({ access }: BenchGround, worlds: readonly ClaimWorld[]): Promise<void> {
   for (const namespace of new Set(worlds.map((world) => world.namespace))) await removeNamespace(access, namespace);
 }
-
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((left, right) => left - right);
-  const middle = Math.floor(sorted.length / 2);
-  const [low = 0, high = 0] = [sorted[Math.ceil(sorted.length / 2) - 1], sorted[middle]];
-  return (low + high) / 2;
-}

@@ -1,5 +1,6 @@
 /** `npm run bench -- charts`: from the command to Ready pods for a deleted namespace, against a plain Velero Restore. */
 
+import { median } from '../../lib/median.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
@@ -8,7 +9,6 @@ import { enlargeNodes, openGround } from '../apps/ground.ts';
 import { listApplications } from '../apps/manifests.ts';
 import { defineInstallation } from '../apps/trial.ts';
 import bringUpToDate from '../built.ts';
-import { median } from './bench-ground.ts';
 import { applyAwsTiming, waits } from './rto/conditions.ts';
 import { renderHeading, renderTable } from './sections.ts';
 

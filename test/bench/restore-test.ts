@@ -1,4 +1,5 @@
 /** `npm run bench -- restore-test`: a test of PostgreSQL, against a script that only creates and attaches the volume, starts the server and checks it. */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { CreateVolumeCommand, DescribeVolumesCommand, EC2Client } from '@aws-sdk/client-ec2';
@@ -8,6 +9,7 @@ import { listSubjects } from '../../activities/restore-tests/subjects.ts';
 import { listRbac } from '../../config/rbac.ts';
 import { reportQuery } from '../../contracts/recovery/messages.ts';
 import { workflowId, workflowType } from '../../contracts/restore-test.ts';
+import { median } from '../../lib/median.ts';
 import { homeRegion } from '../../sandbox/aws/account.ts';
 import { applyObjects } from '../../sandbox/cluster/apply-objects.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
@@ -18,7 +20,7 @@ import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase } from '../../sandbox/seed/workloads.ts';
 import { makeUnique } from '../apps/installation.ts';
 import { resultOf } from '../worlds/recovery-in-namespace.ts';
-import { type BenchGround, median } from './bench-ground.ts';
+import type { BenchGround } from './bench-ground.ts';
 import { applyAwsTiming } from './rto/conditions.ts';
 import { renderHeading, renderTable } from './sections.ts';
 

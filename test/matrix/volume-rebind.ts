@@ -266,6 +266,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     restoreBinnedSnapshot: [{ situation: 'snapshot-binned' }],
     rehearseCreateVolume: everyTime,
     dryRunChanges: everyTime,
+    readStepTimes: [{ situation: 'volume-deleted', points: ['after'] }],
     findFailedTests: [{ situation: 'volume-deleted', points: ['after'] }],
     acquireScopes: everyTime,
     endedHolders: [{ situation: 'stale-lease' }],

@@ -9,8 +9,10 @@ import {
   sumSeconds,
   type Verdict,
 } from '../../contracts/recovery/plan.ts';
+import { findEstimateBasis, type TimedRun } from '../../contracts/recovery/step-times.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { duration } from '../../lib/text.ts';
+import { withLearnedDuration } from './eta.ts';
 import { flags } from './flags.ts';
 import type { Scenario, ScenarioContext, Step } from './scenario.ts';
 
@@ -76,12 +78,25 @@ export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memo
   { work, draft, reason }: Pick<Extract<Verdict<Work>, { kind: 'proceed' }>, 'work' | 'draft' | 'reason'>,
   assessment: Assessment<Input, Facts>,
   context: ScenarioContext,
+  earlierRuns?: readonly TimedRun[],
 ): Planned {
   const because = approvalBecause(draft, context.settings.targets.recoveryPointSeconds);
   const asked = because === null ? draft : { ...draft, approvalBecause: because };
-  const steps = scenario.steps(work, scenario.memory(work), context);
+  const shape = {
+    scenario: scenario.slug,
+    target: scenario.target(assessment.input),
+    children: draft.children?.length ?? 0,
+  };
+  const steps = scenario
+    .steps(work, scenario.memory(work), context)
+    .map((step) => withLearnedDuration(step, shape, earlierRuns ?? []));
   const built = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
-  const plan = { ...built, scenario: scenario.slug, problem: draft.problem ?? reason };
+  const plan = {
+    ...built,
+    scenario: scenario.slug,
+    problem: draft.problem ?? reason,
+    ...(earlierRuns && { estimateBasis: findEstimateBasis(steps) }),
+  };
   const unmet = draft.preconditions.filter(({ met, blocking }) => blocking && !met);
   const description = unmet.map(describePrecondition).join('; ');
   return { plan, because, unmet: unmet.length === 0 ? null : { message: description, next: joinFixes(unmet) } };
@@ -105,6 +120,8 @@ function describeStep(step: Step): Partial<PlanStep> {
   const { title, label = title, deletes, undoRecreates, isOfWave, startsUnplannedChildren, downtime } = step;
   return {
     label,
+    ...(step.defaultSeconds !== undefined && { defaultSeconds: step.defaultSeconds }),
+    ...(step.timedAs && { timedAs: step.timedAs }),
     ...(deletes && { deletes }),
     ...(undoRecreates && { undoRecreates }),
     ...(isOfWave && { isOfWave }),

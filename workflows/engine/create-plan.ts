@@ -1,15 +1,17 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
+import type { S3Activities } from '../../activities/storage/reports/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Advice } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../contracts/recovery/plan.ts';
 import type { Remarks } from '../../contracts/recovery/result.ts';
+import type { TimedRun } from '../../contracts/recovery/step-times.ts';
 import type { Code } from '../../errors/codes.ts';
 import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
-import { findDirectRuntime } from './direct-calls.ts';
+import { findDirectRuntime, proxyReads } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
 import { flags } from './flags.ts';
 import { findOpenRuns, warnOfOpenRuns } from './open-runs.ts';
@@ -17,6 +19,12 @@ import { withOutline } from './outline.ts';
 import { callPlanner } from './planner.ts';
 import { tryRead } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
+
+/** A plan does not wait for a slow bucket. */
+const { readStepTimes } = proxyReads<S3Activities>({
+  scheduleToCloseTimeout: '2 seconds',
+  retry: { maximumAttempts: 1 },
+});
 
 export interface PlanRequest<Input extends RecoveryInput, Facts> {
   readonly slug: Slug;
@@ -64,6 +72,7 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   const leased = scenario.actsOn?.(admitted.input) ?? admitted.input.cluster;
   const openRuns =
     namesOpenRuns && findDirectRuntime() ? findOpenRuns(leased, context.workflowId).catch(() => []) : null;
+  const earlierRuns = findDirectRuntime() && findEarlierRuns(admitted);
   let facts: Facts;
   try {
     facts = await scenario.assess(admitted, context, approved, fromHosts);
@@ -86,13 +95,24 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
     warnings: [...others, ...verdict.draft.warnings, ...warnOfFailing(outcomeScope?.failingBefore)],
   };
   const draft = lostRunUnknown ? requireApprovalForUnknownRun(warned) : warned;
-  const planned = buildScenarioPlan(scenario, { work, draft, reason }, { ...admitted, facts }, context);
+  const planned = buildScenarioPlan(
+    scenario,
+    { work, draft, reason },
+    { ...admitted, facts },
+    context,
+    await earlierRuns,
+  );
   return {
     ...planned,
     plan: withOutline(planned.plan, scenario, work, facts, admitted),
     ...{ kind, work, reason, outcomeScope, approvalBecause: draft.approvalBecause },
     ...(scenario.reusesFacts && { facts }),
   };
+}
+
+/** Without them, the estimate is a guess. */
+function findEarlierRuns({ input: { cluster }, settings }: Admitted<RecoveryInput>): Promise<readonly TimedRun[]> {
+  return readStepTimes({ cluster, region: settings.region, bucket: settings.artefactBucket }).catch(() => []);
 }
 
 /** A dry run that gets no answer is no reason to refuse. */

@@ -1,5 +1,7 @@
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import { sumSeconds } from '../../contracts/recovery/plan.ts';
+import { estimateStep, type RunShape, type TimedRun } from '../../contracts/recovery/step-times.ts';
+import { median } from '../../lib/median.ts';
 import type { JournalState } from './journal.ts';
 import type { Step } from './scenario.ts';
 
@@ -55,17 +57,20 @@ export function medians(drills: readonly EarlierDrill[]): Readonly<Record<string
   for (const { id, seconds } of measured.flatMap(({ phases }) => phases)) {
     found.set(id, [...(found.get(id) ?? []), seconds]);
   }
-  return Object.fromEntries([...found].map(([id, all]) => [id, median(all)]));
-}
-
-function median(all: readonly number[]): number {
-  const sorted = all.toSorted((left, right) => left - right);
-  const middle = Math.floor(sorted.length / 2);
-  const upper = sorted[middle] ?? 0;
-  return Math.ceil(sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? upper) + upper) / 2);
+  return Object.fromEntries([...found].map(([id, all]) => [id, Math.ceil(median(all))]));
 }
 
 /** Replaces a step's estimate with the duration that drills measured. */
 export function withMeasuredDuration(step: Step, measured: Readonly<Record<string, number>> = {}): Step {
-  return { ...step, expectedSeconds: measured[step.id] ?? step.expectedSeconds };
+  return withEstimate(step, measured[step.id] ?? null);
+}
+
+/** Uses the times of earlier runs, except for a step that drills have measured or whose time depends on how much data changes. */
+export function withLearnedDuration(step: Step, shape: RunShape, runs: readonly TimedRun[]): Step {
+  const isSettled = step.defaultSeconds !== undefined || step.assumption !== undefined;
+  return isSettled ? step : withEstimate(step, estimateStep(step, shape, runs));
+}
+
+function withEstimate(step: Step, seconds: number | null): Step {
+  return seconds === null ? step : { ...step, expectedSeconds: seconds, defaultSeconds: step.expectedSeconds };
 }

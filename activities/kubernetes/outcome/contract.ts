@@ -63,6 +63,8 @@ export const outcomeInputs = {
       criticalNamespaces: z.exactOptional(z.array(name)),
       /** Only this PVC, the workloads that use it, and their other PVCs and Services. */
       pvc: z.exactOptional(objectName),
+      /** The same for several PVCs. */
+      pvcs: z.exactOptional(z.array(objectName)),
       /** The recovery checks the data of those other PVCs, so a new one is not taken to be empty. */
       membersChecked: z.exactOptional(z.boolean()),
       /** Only these kinds, as Velero names them: `deployments`, `statefulsets.apps`. */

@@ -266,17 +266,18 @@ export interface ObjectsInScope {
 
 /** Narrows the objects of the listed namespaces to those in scope. Pure. */
 export function selectInScope(state: LiveState, all: readonly LiveWorkload[], scope: OutcomeScope): ObjectsInScope {
-  const { pvc, resources, selector } = scope;
+  const { resources, selector } = scope;
   if (scope.infrastructureOnly) return { workloads: all, cronJobs: state.cronJobs, pvcs: [], services: [] };
-  if (pvc !== undefined) {
-    const users = all.filter((workload) => usesPvc(workload, pvc));
+  const named = scope.pvc === undefined ? scope.pvcs : [scope.pvc];
+  if (named !== undefined) {
+    const users = all.filter((workload) => named.some((pvc) => usesPvc(workload, pvc)));
     // The pods of an operator such as CloudNativePG have no listed controller, and are replicas of one another all the same.
     const owners = new Set(users.flatMap((one) => (one.kind === kinds.pod ? listOwnerUids(one.object) : [])));
     const workloads = all.filter(
       (one) =>
         users.includes(one) || (one.kind === kinds.pod && listOwnerUids(one.object).some((id) => owners.has(id))),
     );
-    const names = new Set([pvc, ...workloads.flatMap(({ pods }) => pods.flatMap(listPvcNames))]);
+    const names = new Set([...named, ...workloads.flatMap(({ pods }) => pods.flatMap(listPvcNames))]);
     return {
       workloads,
       cronJobs: state.cronJobs.filter((one) => [...names].some((name) => workloadUsesClaim(one, name))),

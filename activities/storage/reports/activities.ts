@@ -17,6 +17,7 @@ import {
   signedMetadata,
 } from './definitions-document.ts';
 import { SavedHistory } from './saved-history.ts';
+import { readStepTimes, saveStepTimes } from './step-times.ts';
 
 export type { S3Activities } from './contract.ts';
 
@@ -93,6 +94,9 @@ export function createS3Activities({
       };
     },
 
+    /** Read-only. */
+    readStepTimes: ({ region, bucket, cluster }) => readStepTimes(regions.region(region), bucket, cluster),
+
     /** Idempotent. The Markdown is written last, so its presence means that both files exist. */
     async saveReport(input) {
       const bucket = regions.region(input.region);
@@ -113,7 +117,11 @@ export function createS3Activities({
       };
       const saved = { jsonUri: s3Uri(input.bucket, names.json), markdownUri: s3Uri(input.bucket, names.markdown) };
       const days = getLockDays(input.bucket);
-      const failure = await catchFailure(store(days > 0 ? new Date(pace.now() + days * 86_400_000) : null));
+      const [failure] = await Promise.all([
+        catchFailure(store(days > 0 ? new Date(pace.now() + days * 86_400_000) : null)),
+        // Without them, later plans say that their estimate is a guess.
+        saveStepTimes(bucket, input.bucket, input.json).catch(() => {}),
+      ]);
       if (!(failure instanceof RekindleError)) return saved;
       if (days === 0 || failure.retryable) throw failure;
       // A report without a lock is better than none.

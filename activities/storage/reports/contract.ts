@@ -2,7 +2,9 @@
  * Stores recovery reports, and the object definitions that a recovery saves before it changes them, in the artefact
  * bucket. Both carry an HMAC if codec keys are configured.
  */
+
 import { z } from 'zod';
+import type { TimedRun } from '../../../contracts/recovery/step-times.ts';
 import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
@@ -57,6 +59,8 @@ export interface S3Activities {
   ): Promise<{ readonly objectLock: boolean; readonly retentionDays?: number }>;
   saveDefinitions(input: SaveDefinitionsInput): Promise<SavedDefinitions>;
   readDefinitions(input: ReadDefinitionsInput): Promise<ReadDefinitionsResult>;
+  readStepTimes(input: Input<typeof s3Inputs.readStepTimes>): Promise<readonly TimedRun[]>;
+  /** Also records the run's step times. */
   saveReport(input: SaveReportInput): Promise<SavedReport>;
 }
 
@@ -78,6 +82,7 @@ export const s3Inputs = {
     preferKinds: z.exactOptional(texts),
     withRecord: z.exactOptional(z.boolean()),
   }),
+  readStepTimes: z.strictObject({ ...store, ...ofCluster }),
   saveReport: z.strictObject({
     ...store,
     /** Key prefix without a leading slash. One report per prefix. */

@@ -1,8 +1,9 @@
 import { Argument, Command } from 'commander';
 import type { Slug } from '../../../contracts/catalogue.ts';
 import { inputSchemas } from '../../../workflows/scenarios/index.ts';
-import { createFlags, listFlagFields } from '../input-flags.ts';
+import { createFlags, listFlagFields, toFlag } from '../input-flags.ts';
 import { addRecoveryOptions, exitCodeHelp, timeoutOption, unfinishedOption } from '../options.ts';
+import { UsageError } from '../output.ts';
 import type { StartOptions } from '../start-recovery.ts';
 
 interface Target {
@@ -16,8 +17,8 @@ const targets: Readonly<Record<string, Target>> = {
   cluster: { slug: 'cluster-recovery', summary: 'Recover the control plane, nodes, volumes and critical namespaces' },
   pvc: {
     slug: 'volume-rebind',
-    summary: 'Restore a lost volume, or roll one back',
-    argument: { field: 'pvc', usage: '<name>', help: 'Name of the PVC, or <namespace>/<name>' },
+    summary: 'Restore lost volumes, or roll one back',
+    argument: { field: 'pvc', usage: '[name...]', help: 'Names of PVCs in one namespace, or <namespace>/<name>' },
   },
   namespace: {
     slug: 'namespace-restore',
@@ -37,6 +38,7 @@ const commonFlags: readonly string[] = [
   'cluster',
   'namespace',
   'namespaces',
+  'all-lost',
   'dry-run',
   'as-of',
   'backup',
@@ -66,20 +68,52 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
       command.addOption(flag);
     }
   }
+  if (argument?.field === 'pvc')
+    command.option('--all-lost', 'Restore every lost PVC of the namespace, with one approval');
   for (const option of command.options) if (commonFlags.includes(option.name())) option.helpGroup('Common flags:');
   if (argument !== undefined) command.hook('preAction', () => setArgumentField(command, argument.field));
-  return command.action(() => recover(slug, command.opts()));
+  return command.action(() =>
+    hasSeveralPvcs(command) ? recover('cluster-recovery', selectPvcs(command)) : recover(slug, command.opts()),
+  );
 }
 
 async function recover(slug: Slug, options: StartOptions): Promise<void> {
   return (await import('../start-recovery.ts')).start(slug, { ...options, wait: true }, { confirm: true });
 }
 
-/** Stores the argument as if it were the field's flag. */
+/** Stores the arguments as if they were the field's flag. */
 function setArgumentField(command: Command, field: string): void {
-  const [, namespace, pvc] = (field === 'pvc' && /^([^/]+)\/(.+)$/.exec(command.args[0] ?? '')) || [];
-  command.setOptionValue(field, pvc === undefined ? command.args : [pvc]);
-  if (namespace !== undefined) {
-    command.setOptionValue('namespace', [namespace, ...(command.getOptionValue('namespace') ?? [])]);
-  }
+  const named = command.args.map(
+    (name) => (field === 'pvc' && /^([^/]+)\/(.+)$/.exec(name)) || [name, undefined, name],
+  );
+  const namespaces = named.flatMap(([, namespace]) => namespace ?? []);
+  const names = [...new Set(named.map(([, , name]) => name))];
+  if ((names.length === 0) !== (command.getOptionValue('allLost') === true))
+    command.error('error: name one or more PVCs, or pass --all-lost');
+  command.setOptionValue(field, names);
+  if (namespaces.length > 0)
+    command.setOptionValue('namespace', [...namespaces, ...(command.getOptionValue('namespace') ?? [])]);
+}
+
+function hasSeveralPvcs(command: Command): boolean {
+  const { pvc } = command.opts<{ readonly pvc?: readonly string[] }>();
+  return pvc !== undefined && pvc.length !== 1;
+}
+
+/** Several PVCs are the data layer of a cluster recovery. Throws UsageError. */
+export function selectPvcs(command: Command): StartOptions & Record<string, unknown> {
+  const { pvc, namespace = [], ...options } = command.opts<StartOptions & { pvc: string[]; namespace?: string[] }>();
+  const namespaces = [...new Set(namespace)];
+  if (namespaces.length !== 1 || namespaces.join().includes(','))
+    throw new UsageError(
+      'name one namespace with --namespace. For several, run `rekindle recover cluster --layers data`.',
+    );
+  const shared = listFlagFields({ schema: inputSchemas['cluster-recovery'] });
+  const given = [...listFlagFields({ schema: inputSchemas['volume-rebind'] }).keys()].filter(
+    (field) => field in options,
+  );
+  const single = given.filter((field) => !shared.has(field)).map(toFlag);
+  if (single.length > 0)
+    throw new UsageError(`${single.join(', ')} can be used only with one PVC. Recover that PVC alone.`);
+  return { ...options, namespaces, layers: ['data'], ...(pvc.length > 0 && { pvcs: pvc }) };
 }

@@ -1,6 +1,7 @@
 import { listUnplannedSteps } from '../../../contracts/recovery/earlier-releases.ts';
 import { explainPrecondition, type Plan } from '../../../contracts/recovery/plan.ts';
 import {
+  describeBasis,
   describeRequest,
   type PlanSource,
   type SummaryEntry,
@@ -10,7 +11,7 @@ import {
 } from '../../../contracts/recovery/plan-summary.ts';
 import { listDetails, listUnmet, splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { duration, plural } from '../../../lib/text.ts';
-import type { Style } from './format.ts';
+import { columns, formatMinute, type Style } from './format.ts';
 import { hang } from './wrap.ts';
 
 const briefLabels: Readonly<Record<SummaryTopic, string>> = {
@@ -22,6 +23,7 @@ const briefLabels: Readonly<Record<SummaryTopic, string>> = {
   irreversible: 'Permanent',
 };
 const margin = 11;
+const maxBriefRows = 8;
 
 /**
  * What an approver must read, wrapped to `width`. Losses, the reason for the approval and unmet preconditions are always shown.
@@ -42,6 +44,7 @@ export function renderBriefPlan(
     ...summarizeBriefly(plan, source).flatMap(({ topic, state, text, items }) => [
       ...row(briefLabels[topic], text, state === 'unknown' ? style.warn : style.bold),
       ...(topic === 'action' ? items : []).flatMap((item) => hang('    - ', item, width)),
+      ...(topic === 'action' ? renderPvcTable(plan, maxBriefRows) : []),
     ]),
     ...(plan.approvalBecause === undefined ? [] : row('Confirm', plan.approvalBecause, style.warn)),
     ...[...splitLosses(plan).unusual.map((loss) => `Loses: ${loss}`), ...listUnmet(plan)].flatMap(warn),
@@ -65,7 +68,8 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
     `${style.bold('plan')} ${plan.hash}`,
     ...(request === '' ? [] : [`  ${request}`]),
     ...summary.flatMap((entry) => summaryLines(entry, style)),
-    `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds)}`,
+    ...renderPvcTable(plan),
+    `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds) + describeBasis(plan.estimateBasis)}`,
     ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
     ...plan.preconditions.map((one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${explainPrecondition(one)}`),
     ...unusual.map((warning) => `  ${style.warn('!')} ${warning}`),
@@ -79,6 +83,23 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
       .filter(({ pointOfNoReturn }) => pointOfNoReturn !== null)
       .map(({ title, pointOfNoReturn }) => `  ${style.warn('point of no return')}: ${title} (${pointOfNoReturn})`),
   ];
+}
+
+/** Only for a plan that restores several PVCs and nothing else. Those that lose the most come first. */
+function renderPvcTable({ outline }: Plan, maxRows = Infinity): string[] {
+  const children = outline?.kind === 'cluster' ? outline.children : [];
+  const restores = children.flatMap((child) => (child.kind === 'restore' && child.objects === undefined ? child : []));
+  if (restores.length < 2 || restores.length < children.length) return [];
+  const rows = restores
+    .flatMap(({ pvcs, source, dataAt }) =>
+      pvcs.map((pvc) => ({ pvc, source, from: dataAt ? formatMinute(dataAt) : 'current' })),
+    )
+    .sort((one, other) => one.from.localeCompare(other.from))
+    .map(({ pvc, source, from }) => [pvc, source.name, from]);
+  const more = rows.length > maxRows ? [`and ${rows.length - maxRows} more, none with older data`] : [];
+  return [...columns([['PVC', 'SOURCE', 'DATA FROM (UTC)'], ...rows.slice(0, maxRows)]), ...more].map(
+    (line) => `    ${line}`,
+  );
 }
 
 /** A terminal has room for every item, so a list is printed in full unless its line already contains it. */

@@ -1,13 +1,14 @@
 /** `npm run bench -- temporal-cloud`: the billed actions of a recovery, with the default settings and 150 ms of latency. */
+
 import { randomUUID } from 'node:crypto';
 import { leaseWorkflowId } from '../../../contracts/lease/contract.ts';
+import { median } from '../../../lib/median.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { inputOf, lightWorld, lose, workflowIdOf } from '../../worlds/claim-world.ts';
 import { type CloudWorker, startCloudWorker } from '../../worlds/cloud-worker.ts';
 import { resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { median } from '../bench-ground.ts';
 import { renderHeading } from '../sections.ts';
 import { type Actions, actionKinds, countActions } from './actions.ts';
 

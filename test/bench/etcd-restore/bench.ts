@@ -1,5 +1,5 @@
+import { median } from '../../../lib/median.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { median } from '../bench-ground.ts';
 import { renderHeading, renderTable } from '../sections.ts';
 import { renderProfile } from '../time-profile.ts';
 import { demandWithinMemory, mebibytes, openRestoreBench, type RestoreFigures } from './measure-restore.ts';

@@ -1,4 +1,5 @@
-import { type BenchGround, median } from '../bench-ground.ts';
+import { median } from '../../../lib/median.ts';
+import type { BenchGround } from '../bench-ground.ts';
 import { peakResidentBytes } from '../etcd-restore/memory.ts';
 import { openRestoreBench } from './ground.ts';
 import { openedBytesAnObject } from './opened-backup.ts';

@@ -1,7 +1,9 @@
 /** `npm run bench -- soak`: mixed recoveries on one worker. Fails if its memory, file descriptors or temporary files keep growing. */
+
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { median } from '../../../lib/median.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import * as clusterRecovery from '../../../workflows/scenarios/cluster-recovery/contract.ts';
 import * as consistencyCheck from '../../../workflows/scenarios/consistency-check/contract.ts';
@@ -11,7 +13,7 @@ import * as volumeRebind from '../../../workflows/scenarios/volume-rebind/contra
 import { nodeWorld } from '../../worlds/nodes/node-world.ts';
 import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { deleteNamespace, openPort, takeBackup, webNamespace } from '../../worlds/restores/restore-world.ts';
-import { type BenchGround, median, openBenchGround, removeWorlds, withDefaultHeartbeats } from '../bench-ground.ts';
+import { type BenchGround, openBenchGround, removeWorlds, withDefaultHeartbeats } from '../bench-ground.ts';
 import { renderHeading, renderTable } from '../sections.ts';
 
 const cluster = 'prod';

@@ -1,5 +1,6 @@
 /** `npm run bench -- volume-rebind`: what one recovery costs a worker, and how long the loss of a worker delays it. */
-import { type BenchGround, median } from '../bench-ground.ts';
+import { median } from '../../../lib/median.ts';
+import type { BenchGround } from '../bench-ground.ts';
 import { watchProcessorTime } from '../processor-time.ts';
 import { renderHeading } from '../sections.ts';
 import { type KillFigures, measureKill } from './measure-kill.ts';

@@ -1,8 +1,9 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { tsToMs } from '@temporalio/common/lib/time.js';
+import { median } from '../../../lib/median.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { startWorkerProcess, type WorkerProcess } from '../../matrix/worker/worker-process.ts';
-import { type BenchGround, median, removeWorlds } from '../bench-ground.ts';
+import { type BenchGround, removeWorlds } from '../bench-ground.ts';
 
 export interface KillFigures {
   readonly rounds: number;

@@ -27,6 +27,7 @@ const testedSeparately: Record<Exclude<FormatName, keyof typeof readers>, string
   plan: 'test/replay/planners.workflow.test.ts',
   schedule: 'temporal.workflow.test.ts',
   'follow-up': 'test/unit/workflows/scenarios/cluster-backup/follow-up',
+  'step-times': 'test/unit/activities/storage/reports/step-times.unit.test.ts',
   'matched-namespaces': 'test/unit/activities/storage/matched-namespaces.unit.test.ts',
 };
 
@@ -41,6 +42,7 @@ const withoutFixture: Partial<Record<FormatName, Partial<Record<ReleaseName | 'a
   'held-back': { cbbc735e: notInRelease, '8235c086': notInRelease },
   'offsite-manifest': { cbbc735e: notInRelease, '8235c086': notInRelease },
   lineage: { cbbc735e: notInRelease, '8235c086': notInRelease },
+  'step-times': { all: notInRelease },
   'matched-namespaces': { all: notInRelease },
   'api-tokens': { cbbc735e: notInRelease },
   'audit-log': { cbbc735e: notInRelease },

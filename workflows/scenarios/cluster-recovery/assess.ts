@@ -126,7 +126,7 @@ function listParts(all: readonly LayerAssessment[]): readonly ChildPreview[] {
 }
 
 /** The cluster and namespaces to assess. */
-export type AssessmentScope = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces' | 'layers' | 'asOf'>;
+export type AssessmentScope = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces' | 'pvcs' | 'layers' | 'asOf'>;
 
 /** Shared by the layers of one assessment. */
 export interface LayerContext extends AssessmentScope {
@@ -193,7 +193,7 @@ export async function previewLayer(
 
 /** The candidate child recoveries. Each one's assessment decides whether it is needed. */
 export async function listCandidateChildren(layer: Layer, ground: LayerContext): Promise<readonly ChildSpec[]> {
-  const { cluster, namespaces: only, controlPlane, losses } = ground;
+  const { cluster, controlPlane, losses } = ground;
   switch (layer) {
     case 'control-plane':
       // AWS manages the EKS control plane.
@@ -207,16 +207,13 @@ export async function listCandidateChildren(layer: Layer, ground: LayerContext):
       return [...(await listEvacuations(ground)), ...(canReplace ? [replacement] : [])];
     }
     case 'data': {
-      const { claims } = await losses();
-      const rebinds = claims
-        .filter(({ namespace }) => only?.includes(namespace) ?? true)
-        .map(
-          ({ namespace, name: pvc }): ChildSpec => ({
-            slug: 'volume-rebind',
-            rank: rankOf(namespace, controlPlane),
-            input: { cluster, namespace, pvc },
-          }),
-        );
+      const rebinds = (await listCandidatePvcs(ground)).map(
+        ({ namespace, name: pvc }): ChildSpec => ({
+          slug: 'volume-rebind',
+          rank: rankOf(namespace, controlPlane),
+          input: { cluster, namespace, pvc },
+        }),
+      );
       // Without the nodes layer, this layer evacuates a zone that has PVCs in scope.
       return ground.layers?.includes('nodes') === false ? [...(await listEvacuations(ground)), ...rebinds] : rebinds;
     }
@@ -236,11 +233,33 @@ export async function listCandidateChildren(layer: Layer, ground: LayerContext):
   }
 }
 
+/** A named PVC is assessed even if it does not look lost, so that a wrong name is refused. An evacuation moves those of an impaired zone. */
+async function listCandidatePvcs({
+  namespaces,
+  pvcs,
+  losses,
+  impairedZones,
+}: LayerContext): Promise<{ namespace: string; name: string }[]> {
+  if (pvcs === undefined)
+    return (await losses()).claims.filter(({ namespace }) => namespaces?.includes(namespace) ?? true);
+  const [namespace = ''] = namespaces ?? [];
+  const evacuated = (await impairedZones()).zones.flatMap(({ claims }) => claims);
+  return pvcs.filter((name) => !evacuated.includes(`${namespace}/${name}`)).map((name) => ({ namespace, name }));
+}
+
 /** One for each impaired zone, in sequence and before the other children. PVCs outside the input's scope stay in the zone. */
-async function listEvacuations({ cluster, namespaces, layers, impairedZones }: LayerContext): Promise<ChildSpec[]> {
+async function listEvacuations({
+  cluster,
+  namespaces,
+  pvcs,
+  layers,
+  impairedZones,
+}: LayerContext): Promise<ChildSpec[]> {
   const includes = (layer: Layer) => layers?.includes(layer) ?? true;
-  const isInScope = (pvc: string) =>
-    includes('data') && (namespaces?.some((name) => pvc.startsWith(`${name}/`)) ?? true);
+  const isInScope = (pvc: string): boolean => {
+    const [namespace = '', name = ''] = pvc.split('/');
+    return includes('data') && (namespaces?.includes(namespace) ?? true) && (pvcs?.includes(name) ?? true);
+  };
   const { zones } = await impairedZones();
   return zones
     .filter(({ claims }) => includes('nodes') || claims.some(isInScope))

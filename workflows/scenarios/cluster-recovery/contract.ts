@@ -15,6 +15,8 @@ export interface ClusterRecoveryInput extends RecoveryInput, InitializationInput
   readonly layers?: readonly Layer[];
   /** Limits the PVCs and critical namespaces to these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
+  /** Only these PVCs. Needs one entry in `namespaces`, and `layers: ['data']`. */
+  readonly pvcs?: readonly string[];
   /** RFC 3339. Whatever is lost is restored from the newest restore point at or before this time. */
   readonly asOf?: string;
   /** Ask for approval of each layer before it starts. */

@@ -36,6 +36,7 @@ export function decide(
   const work: ClusterPlanData = {
     cluster: input.cluster,
     namespaces: input.namespaces ?? null,
+    ...(input.pvcs !== undefined && { pvcs: input.pvcs }),
     ...(input.layers !== undefined && { onlyLayers: input.layers }),
     ...(input.asOf !== undefined && { asOf: input.asOf }),
     ...(facts.zonesAtRisk && { zonesAtRisk: facts.zonesAtRisk }),

@@ -73,6 +73,7 @@ export interface ClusterPlanData {
   readonly cluster: string;
   /** Null means all. */
   readonly namespaces: readonly string[] | null;
+  readonly pvcs?: readonly string[];
   /** The input's `layers`. */
   readonly onlyLayers?: readonly Layer[];
   readonly asOf?: string;

@@ -187,10 +187,11 @@ function notRun(layer: Layer, part: ChildSpec) {
   return { layer, ...subjectOf(part), status: 'refused', seconds: null, recoveryPoint: null } as const;
 }
 
-function getAssessmentScope({ cluster, namespaces, onlyLayers, asOf }: ClusterPlanData): AssessmentScope {
+function getAssessmentScope({ cluster, namespaces, pvcs, onlyLayers, asOf }: ClusterPlanData): AssessmentScope {
   return {
     cluster,
     ...(namespaces !== null && { namespaces }),
+    ...(pvcs !== undefined && { pvcs }),
     ...(onlyLayers !== undefined && { layers: onlyLayers }),
     ...(asOf !== undefined && { asOf }),
   };

@@ -62,10 +62,10 @@ function scopesOf({ layers, namespaces }: ClusterPlanData): readonly string[] {
 }
 
 /** Layers that the operator left out are left out of the outcome check too. */
-function getOutcomeScope({ layers, namespaces }: ClusterRecoveryInput, facts: ClusterFacts): OutcomeScope {
+function getOutcomeScope({ layers, namespaces, pvcs }: ClusterRecoveryInput, facts: ClusterFacts): OutcomeScope {
   const includes = (layer: Layer) => layers?.includes(layer) ?? true;
   const { failingBefore } = facts;
-  const scope = { namespaces: namespaces ?? null, ...(failingBefore && { failingBefore }) };
+  const scope = { namespaces: namespaces ?? null, ...(pvcs && { pvcs }), ...(failingBefore && { failingBefore }) };
   if (includes('applications')) return { ...scope, criticalNamespaces: facts.criticalNamespaces ?? [] };
   return includes('data') ? scope : { ...scope, infrastructureOnly: true };
 }

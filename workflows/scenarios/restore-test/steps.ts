@@ -1,6 +1,8 @@
 /** The steps that create, start and keep the copies. Whatever fails in them is a result, so that a nightly test pages no one for help. */
+
 import { ParentClosePolicy, startChild } from '@temporalio/workflow';
 import type { CreateCopiesInput, ScratchPlace } from '../../../activities/restore-tests/contract.ts';
+import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
 import { expiryWorkflowType, getScratchNamespace, testLimits } from '../../../contracts/restore-test.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
 import { isAlreadyStarted } from '../../engine/child-recovery.ts';
@@ -44,7 +46,8 @@ export function createCopies(test: Test): Step {
     title: 'Create a scratch namespace, and in it volumes from the snapshots',
     target: describeTarget(test),
     effect: 'create',
-    expectedSeconds: 10,
+    expectedSeconds: typicalSeconds.createVolume,
+    timedAs: 'create-volumes',
     skippable: false,
     undo: {
       kind: 'put-back',
@@ -112,7 +115,8 @@ export function startCopies(test: Test): Step {
     title: hasDatabase ? 'Start each database without network, archiving, replication or jobs' : 'Mount the volumes',
     target: describeTarget(test),
     effect: 'change',
-    expectedSeconds: 30,
+    expectedSeconds: typicalSeconds.startPod,
+    timedAs: 'start-pods',
     skippable: false,
     undo: null,
     run: async () => (await Promise.all(listCopies(test).map(start))).join('; '),

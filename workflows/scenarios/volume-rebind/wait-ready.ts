@@ -16,6 +16,7 @@ export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { r
       target: work.workloads.map(describeHeld).join(', '),
       effect: 'read',
       expectedSeconds: typicalSeconds.startPod,
+      timedAs: 'start-pods',
       skippable: true,
       undo: null,
       run: () => waitUntilReady(work, machine, recoveryId),

@@ -8,7 +8,9 @@ import type { Step } from '../../engine/scenario.ts';
 import type { Transition } from './machine.ts';
 import { describePvcs } from './machine.ts';
 
-type Line = Pick<Step, 'title' | 'target' | 'effect' | 'expectedSeconds'> & { readonly undoTitle: string | null };
+type Line = Pick<Step, 'title' | 'target' | 'effect' | 'expectedSeconds' | 'timedAs'> & {
+  readonly undoTitle: string | null;
+};
 
 export function describeTransition(transition: Transition, sets: readonly VolumeSet[]): Line {
   const holds = sets.flatMap((set) => set.holds);
@@ -74,6 +76,7 @@ function describeCreation(sets: readonly VolumeSet[]): Line {
     target: only ? `volume from ${only.snapshotId} in ${only.zone}` : plural(sources.length, 'EBS volume'),
     effect: 'create',
     expectedSeconds: typicalSeconds.createVolume + Math.floor(sources.length / 5),
+    timedAs: 'create-volumes',
     undoTitle: only ? 'Delete the new EBS volume' : 'Delete the new EBS volumes',
   };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { recoverCommand } from '../../../../client/cli/commands/recover.ts';
+import { recoverCommand, selectPvcs } from '../../../../client/cli/commands/recover.ts';
 import { startCommand } from '../../../../client/cli/commands/start.ts';
 import { expandTime } from '../../../../client/cli/expand-time.ts';
 import { listFlagFields } from '../../../../client/cli/input-flags.ts';
@@ -21,13 +21,19 @@ function inputOf(line: string, clusters: object = { prod }) {
   if (command.commands.length === 0) command.action(() => {});
   root.parse(args, { from: 'user' });
   const slug = /scenario ([a-z-]+)/.exec(command.description())?.[1] ?? args[0];
-  return readRecovery(slug, command.opts(), { environment: { actor: 'jo' }, inventory: { clusters } }).input;
+  const settings = { environment: { actor: 'jo' }, inventory: { clusters } };
+  const isSeveral = name === 'recover' && slug === 'volume-rebind' && command.opts().pvc.length !== 1;
+  return readRecovery(isSeveral ? 'cluster-recovery' : slug, isSeveral ? selectPvcs(command) : command.opts(), settings)
+    .input;
 }
 
 describe('flags', () => {
   it.each([
     ['recover pvc data -n shop', { namespace: 'shop', pvc: 'data' }],
     ['recover pvc shop/data -c Shop_Prod', { namespace: 'shop', pvc: 'data' }],
+    ['recover pvc data data -n shop', { namespace: 'shop', pvc: 'data' }],
+    ['recover pvc shop/a b', { layers: ['data'], namespaces: ['shop'], pvcs: ['a', 'b'] }],
+    ['recover pvc --all-lost -n shop --dry-run', { layers: ['data'], namespaces: ['shop'], dryRun: true }],
     ['recover namespace a b', { namespaces: ['a', 'b'], backup: 'latest' }],
     ['recover namespace a --as-of 2026-03-14T09:30Z', { namespaces: ['a'], asOf: '2026-03-14T09:30:00Z' }],
     ['recover cluster --layers nodes,data -n a -n b', { layers: ['nodes', 'data'], namespaces: ['a', 'b'] }],
@@ -51,6 +57,13 @@ describe('flags', () => {
     ['recover pvc data', 'Add --namespace.'],
     ['recover pvc shop/data -n other', '--namespace: got both "shop" and "other"'],
     ['recover pvc data -n shop -i {"pvc":"other"}', 'pvc: the input has "other"'],
+    ['recover pvc -n shop', 'name one or more PVCs, or pass --all-lost'],
+    ['recover pvc a --all-lost -n shop', 'name one or more PVCs, or pass --all-lost'],
+    ['recover pvc --all-lost', 'name one namespace'],
+    ['recover pvc shop/a blog/b', 'name one namespace'],
+    ['recover pvc shop/a blog/a', '--namespace: got both "shop" and "blog"'],
+    ['recover pvc a b -n shop --force', '--force can be used only with one PVC'],
+    ['recover cluster --pvcs a,b -n shop', 'needs one entry in `namespaces`, and `layers'],
     ['recover pcv data', 'Did you mean pvc?'],
     ['recover nodes -c prd', 'Did you mean prod?'],
     ['recover nodes --max-parallel 2h', 'maxParallel: got "2h"'],
