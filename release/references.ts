@@ -46,37 +46,70 @@ interface Field {
   readonly path: string;
   readonly schema: JsonSchema;
   readonly isRequired: boolean;
+  /** The `kind` of the nearest union variant that contains the field. */
+  readonly kind: string | undefined;
+  /** Another kind of its parent lacks the field. */
+  readonly isKindSpecific: boolean;
+}
+
+function findKind({ properties }: JsonSchema): string | undefined {
+  const kind = properties?.kind;
+  return isSchema(kind) && typeof kind.const === 'string' ? kind.const : undefined;
 }
 
 /** Every field below `schema`. A field that several variants of a union have is listed once for each. */
-function listFields(schema: JsonSchema, path: string): readonly Field[] {
+function listFields(schema: JsonSchema, path: string, parentKind?: string): readonly Field[] {
   const variants = listVariants(schema);
-  return variants.flatMap(({ properties = {}, required = [], additionalProperties, items }) => [
-    ...Object.entries(properties).flatMap(([name, field]) => {
-      if (!isSchema(field)) return [];
-      const fieldPath = path === '' ? name : `${path}.${name}`;
-      const isRequired = variants.length === 1 && required.includes(name);
-      return [{ path: fieldPath, schema: field, isRequired }, ...listFields(field, fieldPath)];
-    }),
-    ...(isSchema(additionalProperties) ? listFields(additionalProperties, `${path}.NAME`) : []),
-    ...(isSchema(items) ? listFields(items, `${path}[]`) : []),
-  ]);
+  const objects = variants.filter(({ type }) => type === 'object');
+  return variants.flatMap((variant) => {
+    const { properties = {}, additionalProperties, items } = variant;
+    const ownKind = findKind(variant);
+    const kind = ownKind ?? parentKind;
+    // Variants without a kind are alternatives, such as `file` or `environment`: only what they all require is required.
+    const deciding = ownKind === undefined ? objects : [variant];
+    return [
+      ...Object.entries(properties).flatMap(([name, field]) => {
+        if (!isSchema(field)) return [];
+        const fieldPath = path === '' ? name : `${path}.${name}`;
+        const isRequired = deciding.every(({ required = [] }) => required.includes(name));
+        const isKindSpecific = ownKind !== undefined && objects.some((other) => !other.properties?.[name]);
+        return [
+          { path: fieldPath, schema: field, isRequired, kind, isKindSpecific },
+          ...listFields(field, fieldPath, kind),
+        ];
+      }),
+      ...(isSchema(additionalProperties) ? listFields(additionalProperties, `${path}.NAME`, kind) : []),
+      ...(isSchema(items) ? listFields(items, `${path}[]`, kind) : []),
+    ];
+  });
+}
+
+/** The distinct texts of one field's variants. If they differ, or only some kinds have the field, each names its kinds. */
+function listByKind(same: readonly Field[], read: (field: Field) => string, isKindSpecific = false): readonly string[] {
+  const groups = [...groupBy(same, read)];
+  const namesKinds = isKindSpecific || groups.length > 1;
+  return groups
+    .filter(([text]) => text !== '')
+    .map(([text, fields]) => {
+      const kinds = [...new Set(fields.flatMap(({ kind }) => kind ?? []))];
+      return namesKinds && kinds.length > 0 ? `${kinds.map(code).join(', ')}: ${text}` : text;
+    });
+}
+
+function formatDefault({ schema, isRequired }: Field): string {
+  if (schema.default === undefined) return isRequired ? 'required' : '';
+  return code(JSON.stringify(schema.default));
 }
 
 function formatFields(schema: z.ZodType): string {
   const fields = listFields(z.toJSONSchema(schema, { io: 'input' }), '');
   const rows = [...groupBy(fields, ({ path }) => path)].map(([path, same]): Row => {
-    const distinct = (read: (field: Field) => string | readonly string[]) => [...new Set(same.flatMap(read))];
-    const defaults = distinct(({ schema, isRequired }) => {
-      if (schema.default === undefined) return isRequired ? 'required' : [];
-      return code(JSON.stringify(schema.default));
-    });
-    const descriptions = distinct(({ schema }) => schema.description ?? []);
+    const isKindSpecific = same.some((field) => field.isKindSpecific);
     return [
       code(path),
-      distinct(({ schema }) => formatType(schema)).join(', '),
-      defaults.join(', '),
-      descriptions.join(' '),
+      [...new Set(same.flatMap((field) => formatType(field.schema)))].join(', '),
+      listByKind(same, formatDefault, isKindSpecific).join('; '),
+      listByKind(same, (field) => field.schema.description ?? '').join(' '),
     ];
   });
   return formatTable(['Field', 'Type', 'Default', 'Description'], rows);

@@ -21,6 +21,19 @@ it('describes every configuration field, including nested ones', () => {
   expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
 });
 
+it.each([
+  ['clusters.NAME.region', 'required'],
+  ['notifications.channels[].routingKey', '`pagerduty`: required'],
+  ['notifications.channels[].routingKey.file', ''],
+  [
+    'notifications.channels[].url',
+    '`slack`, `webhook`: required; `pagerduty`: `"https://events.pagerduty.com/v2/enqueue"`',
+  ],
+])('says for which kinds %s is required or has a default', (path, expected) => {
+  const row = pages['configuration.md'].split('\n').find((line) => line.startsWith(`| \`${path}\` |`));
+  expect(row?.split(' | ')[2]).toBe(expected);
+});
+
 it('lists every label, annotation and tag in the source', () => {
   const fieldsOfPayloads = ['answers', 'follows-timeout', 'heartbeat-timeout-ms', 'run', 'unauthenticated'];
   const used = repositoryPaths()
