@@ -38,7 +38,7 @@ export async function benchTemporalCloud(sandbox: Sandbox, rounds: number): Prom
   const seconds = median(measured.map((one) => one.seconds)).toFixed(0);
   return [
     ...renderHeading('temporal-cloud'),
-    `[Billable actions](https://docs.temporal.io/cloud/actions) of one ${seconds} s volume-rebind; medians of ${rounds}. ` +
+    `[Billable actions](https://docs.temporal.io/cloud/actions) of one ${seconds} s volume-rebind; ${rounds === 1 ? 'one round' : `medians of ${rounds}`}. ` +
       'The worker uses default heartbeats and a local Temporal server with 150 ms of added latency. No client watches the run.',
     '',
     '| Action | Count |',
