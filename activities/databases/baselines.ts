@@ -146,16 +146,20 @@ export async function findFailedTests(
   signal: AbortSignal,
 ): Promise<FailedTest[]> {
   const store = regions.region(region);
-  const time = Date.parse(dataFrom);
+  const getTime = (pvc: string): number => Date.parse(typeof dataFrom === 'string' ? dataFrom : (dataFrom[pvc] ?? ''));
+  const times = (typeof dataFrom === 'string' ? [dataFrom] : Object.values(dataFrom)).map(Date.parse);
   const near = (await listRecords(store, bucket, cluster, signal)).filter(
     ({ namespace, at }) =>
-      namespace !== undefined && (namespaces?.includes(namespace) ?? true) && at <= time && time - at < longestPointMs,
+      namespace !== undefined &&
+      (namespaces?.includes(namespace) ?? true) &&
+      times.some((time) => at <= time && time - at < longestPointMs),
   );
   const last = new Map<string, FailedTest | null>();
-  for (const { key, namespace, storedAt: testedAt } of near.slice(0, maxBaselinesRead)) {
+  for (const { key, namespace, at, storedAt: testedAt } of near.slice(0, maxBaselinesRead)) {
     const read = readBaseline(keys(), key, (await store.getText(bucket, key, signal)) ?? '', s3Uri(bucket, key));
-    if (typeof read === 'string' || Date.parse(read.until ?? '') < time) continue;
-    for (const pvc of (read.pvcs ?? []).map((name) => `${namespace}/${name}`))
+    if (typeof read === 'string') continue;
+    const isOfThisPoint = (pvc: string): boolean => at <= getTime(pvc) && getTime(pvc) <= Date.parse(read.until ?? '');
+    for (const pvc of (read.pvcs ?? []).map((name) => `${namespace}/${name}`).filter(isOfThisPoint))
       if (!last.has(pvc)) last.set(pvc, read.failure ? { pvc, testedAt, detail: read.failure } : null);
   }
   return [...last.values()].filter((one) => one !== null);

@@ -285,7 +285,8 @@ export const databaseInputs = {
     ...store,
     /** Null: all. */
     namespaces: z.array(name).readonly().nullable(),
-    dataFrom: text,
+    /** The time of all their restore points, or of only some PVCs, by `namespace/name`. */
+    dataFrom: z.union([text, z.record(text, text)]),
   }),
 };
 

@@ -50,7 +50,7 @@ export const coreCodes = {
     transient('The service did not respond. The step is retried. If it keeps failing, restore access to the service'),
   ),
   'attempt-unconfirmed': transient(
-    'The step is retried. If it keeps failing, check the connection from the worker or agent to Temporal: a round trip must take less than 1 s.',
+    'The step is retried. If it keeps failing, check the connection from the worker or agent to Temporal: a round trip must take less than 1.5 s.',
   ),
   'reply-lost': transient('The response was lost. The step checks whether its change was applied before it retries.'),
   forbidden: withDecision(permanent('Grant the permission that the message names')),

@@ -25,7 +25,7 @@ export const serverCodes = {
     'Correct the rule in the inventory, or add the missing label to the alert. The other alerts were accepted.',
   ),
   'alerts-truncated': refusal(
-    'Set `max_alerts: 0` on the receiver, or set `alerts.alertmanager` in the inventory. The alerts that arrived were accepted.',
+    'Set `alerts.alertmanager` in the inventory, so that the truncated alerts are fetched. The alerts that arrived were accepted.',
   ),
   'too-many-calls': refusal("Wait for the time in `retry-after`. Follow a recovery's event stream instead of polling."),
 } as const satisfies Record<string, CodeEntry>;

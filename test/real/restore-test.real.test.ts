@@ -19,6 +19,39 @@ const archive = new Database('tested-archive');
 let isWriting = true;
 let writes = Promise.resolve();
 
+/** As Bitnami's chart and image run it. Its nss_wrapper names the user, for which a mounted file stands in. */
+const bitnamiPod = {
+  securityContext: { fsGroup: 1001 },
+  volumes: [{ name: 'scratch', emptyDir: {} }],
+  initContainers: [
+    {
+      ...{ name: 'name-user', image: postgresImage, volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] },
+      command: ['sh', '-c', 'echo postgres:x:1001:1001::/tmp:/bin/false > /scratch/passwd'],
+    },
+  ],
+  containers: [
+    {
+      ...{ name: 'postgresql', image: postgresImage },
+      command: [
+        ...['sh', '-ec'],
+        'initdb -U postgres; mv $PGDATA/*.conf /tmp; sync; exec postgres -c config_file=/tmp/postgresql.conf -c hba_file=/tmp/pg_hba.conf -k /tmp',
+      ],
+      env: Object.entries({
+        POSTGRESQL_VOLUME_DIR: '/bitnami/postgresql',
+        PGDATA: '/bitnami/postgresql/data',
+        PGHOST: '/tmp',
+      }).map(([name, value]) => ({ name, value })),
+      readinessProbe: { exec: { command: ['pg_isready'] }, periodSeconds: 3, timeoutSeconds: 5 },
+      securityContext: { runAsUser: 1001, runAsGroup: 1001, readOnlyRootFilesystem: true },
+      volumeMounts: [
+        { name: 'data', mountPath: '/bitnami/postgresql' },
+        { name: 'scratch', mountPath: '/tmp' },
+        { name: 'scratch', mountPath: '/etc/passwd', subPath: 'passwd' },
+      ],
+    },
+  ],
+};
+
 const getAddress = (database) => database.get(`pod/${database.pod}`, '.status.podIP');
 const countArchived = async () => Number(await archive.sql('select count(*) from segments'));
 
@@ -100,6 +133,20 @@ test("the copies of a primary and its replica pass, and production's archive, re
     await copy.kubectl('exec', copy.pod, '--', 'pg_isready', '-h', production[0]);
   }
   await expect.poll(() => listVolumesLeft(report), { timeout: 300_000, interval: 2_000 }).toEqual([]);
+});
+
+test("Bitnami's layout passes: an unnamed user, a group-writable volume, and no configuration in the data directory", async ({
+  onTestFinished,
+}) => {
+  const database = new Database('tested-bitnami');
+  onTestFinished(() => database.delete());
+  await database.create('ext4', '1Gi', bitnamiPod);
+  await createSnapshot(await database.getVolumeId());
+
+  const report = await recover('restore-test', { namespace: database.namespace });
+
+  expectRecovered(report);
+  expect(report.evidence[0].detail).toMatch(/PostgreSQL.*50,?000/);
 });
 
 async function expectFailure({ namespace, pvc }, reason) {

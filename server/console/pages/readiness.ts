@@ -54,7 +54,11 @@ function clusterSection(status: ClusterStatus, caller: Caller, limit: number, no
   return card(html`<dl class="facts">${parts.map(({ kind, ready, count, score, possible }) => html`<div><dt>${partNames[kind]}</dt><dd><b>${ready} of ${count} ready</b> ${score} of ${possible} points</dd></div>`)}</dl>
 ${gapList(cluster, gaps.slice(0, limit), listStartableFixes(caller, cluster), true)}
 ${gaps.length > limit ? html`<p><a href="${pathWith('/readiness', { cluster })}">All ${gaps.length} gaps</a></p>` : ''}${reasonsOmitted > 0 ? html`<p class="quiet small">${reasonsOmitted} further findings are not listed.</p>` : ''}
-${Number.isFinite(limit) ? '' : protectionTable(result.protection)}${covered.map(({ title, detail }) => html`<p class="small"><strong>${title}</strong>: ${withCode(detail)}</p>`)}
+${Number.isFinite(limit) ? '' : [protectionTable(result.protection), testTrendLink(cluster)]}${covered.map(({ title, detail }) => html`<p class="small"><strong>${title}</strong>: ${withCode(detail)}</p>`)}
 ${runbook === undefined ? '' : html`<p class="small">Runbook ${runbook.state}: ${withCode(runbook.detail)}</p>`}
 ${excluded.length === 0 ? '' : html`<details id="excluded-${cluster}" class="small"><summary>Not checked (${excluded.length})</summary>${list(excluded.map(withCode))}</details>`}`);
+}
+
+function testTrendLink(cluster: string): Html {
+  return html`<p class="small"><a href="${pathWith('/history', { cluster, scenario: 'restore-test' })}">Restore tests over time</a></p>`;
 }

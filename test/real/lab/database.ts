@@ -14,7 +14,8 @@ export class Database {
     this.pvc = `data-${pod}`;
   }
 
-  async create(fsType: 'ext4' | 'xfs', storage = '1Gi'): Promise<void> {
+  /** `podSpec` replaces that of the official image. */
+  async create(fsType: 'ext4' | 'xfs', storage = '1Gi', podSpec?: object): Promise<void> {
     const { namespace } = this;
     const labels = { app: 'db' };
     const storageClass = {
@@ -53,7 +54,7 @@ export class Database {
         selector: { matchLabels: labels },
         template: {
           metadata: { labels },
-          spec: { containers: [container], volumes: [{ name: 'socket', emptyDir: {} }] },
+          spec: podSpec ?? { containers: [container], volumes: [{ name: 'socket', emptyDir: {} }] },
         },
         volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: pvcSpec }],
       },

@@ -31,7 +31,7 @@ async function expectRecovered({ status, result, report }, expected) {
   const ids = expected.map((world) => `volume-rebind/prod/${namespace}/${inputOf(world).pvc}`);
   expect(report.children.map(({ workflowId }) => workflowId).sort()).toEqual(ids);
   for (const [index, world] of expected.entries()) {
-    const { recoveryId } = report.children.find(({ workflowId }) => workflowId === ids[index]);
+    const { recoveryId } = JSON.parse((await ground.rekindle('report', ids[index], '-o', 'json')).stdout);
     expect(await recoveredProblems(ground.prod, world, recoveryId)).toEqual([]);
   }
 }

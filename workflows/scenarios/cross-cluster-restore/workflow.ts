@@ -9,6 +9,7 @@ import { reportReplacements } from '../../shared/volumes/replaced.ts';
 import { dryRunVolumes } from '../namespace-restore/claim-data/verify.ts';
 import { restoredFromVelero } from '../namespace-restore/plan-identity.ts';
 import { needsVelero } from '../namespace-restore/steps.ts';
+import { checkTestsOfBackup } from '../namespace-restore/verify.ts';
 import { listRestoreSteps } from '../namespace-restore/workflow.ts';
 import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
@@ -51,9 +52,12 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
       : restoreTarget(input, `${input.move ? 'a final backup' : (input.backup ?? 'latest')} of ${input.fromCluster}`),
   assess,
   decide,
-  // Another account's snapshots are shared only while the recovery runs.
-  dryRun: async (work, context) =>
-    work.kind === 'restore' && !work.sharing ? dryRunVolumes(work.restore, context) : [],
+  async dryRun(work, context) {
+    if (work.kind !== 'restore') return [];
+    // Another account's snapshots are shared only while the recovery runs.
+    const volumes = work.sharing ? [] : await dryRunVolumes(work.restore, context);
+    return [...volumes, ...(await checkTestsOfBackup(work.restore, context))];
+  },
   outline: outlinePlan,
   identify: identifyPlan,
   scopes: (work) => {

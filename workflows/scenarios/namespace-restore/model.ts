@@ -177,7 +177,12 @@ export interface RestorePlanData extends ApplicationPlan {
   /** When the backup started. */
   readonly dataFrom: string;
   /** Where the baseline row counts were recorded; absent: in this cluster. */
-  readonly countedIn?: { readonly cluster: string; readonly region: string; readonly bucket: string };
+  readonly countedIn?: {
+    readonly cluster: string;
+    readonly region: string;
+    readonly bucket: string;
+    readonly isUnavailable?: boolean;
+  };
   /** The number of PVCs and workloads that verification expects. */
   /** A PVC gets a snapshot from outside the backup. */
   readonly hasOtherSnapshots?: true;

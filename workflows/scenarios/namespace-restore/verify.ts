@@ -226,11 +226,11 @@ function createKeptDataCheck(work: CommonRestorePlanData, state: State, { recove
 
 /** The restore tests are recorded under the namespaces' names in the backup. */
 export async function checkTestsOfBackup(
-  { cluster, dataFrom = 'unknown', targets, namespaceMapping, claimsWithData }: RestorePlanData,
+  { cluster, dataFrom = 'unknown', targets, namespaceMapping, claimsWithData, countedIn }: RestorePlanData,
   context: ScenarioContext,
 ): Promise<Precondition[]> {
-  if (!claimsWithData) return [];
+  if (!claimsWithData || countedIn?.isUnavailable) return [];
   const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
   const namespaces = targets?.map((name) => former.get(name) ?? name) ?? null;
-  return checkRestoreTests({ cluster, dataFrom, namespaces }, context);
+  return checkRestoreTests({ cluster, ...countedIn, dataFrom, namespaces }, context);
 }

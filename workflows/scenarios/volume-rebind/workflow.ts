@@ -65,7 +65,7 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlan, Re
 const rebindVolume: RebindRoute<RebindPlanData> = {
   outline: outlinePlan,
   dryRun: ({ cluster, dataFrom, namespace, claim }, context) =>
-    checkRestoreTests({ cluster, dataFrom, namespaces: [namespace], pvcs: [`${namespace}/${claim}`] }, context),
+    checkRestoreTests({ cluster, namespaces: [namespace], dataFrom: { [`${namespace}/${claim}`]: dataFrom } }, context),
   identify: identifyPlan,
   scopes: listVolumeScopes,
   memory: createStepState,

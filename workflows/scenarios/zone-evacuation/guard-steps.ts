@@ -8,11 +8,12 @@ import { groupBy } from '../../../lib/objects.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { failure } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { checkRestoreTests } from '../../shared/database-checks/failed-tests.ts';
 import { createEarlySnapshotStep } from '../../shared/volumes/fresh-snapshots.ts';
 import { describePvcs, type VolumeMachine } from '../../shared/volumes/machine.ts';
 import { checkDryRun, dryRunSets } from '../../shared/volumes/rules.ts';
 import type { EvacuationPlanData, PlannedMove, ZonePlanData, ZoneStepState } from './model.ts';
-import { createMemory, getProgress, stateOf } from './model.ts';
+import { createMemory, getProgress, keyOf, stateOf } from './model.ts';
 import { returnZoneVolumes } from './proxies.ts';
 import { createSaveStep, listSavedPvs, savePvs } from './saved-pvs.ts';
 import { planSets } from './sets.ts';
@@ -77,6 +78,17 @@ export async function dryRunVolumes(work: ZonePlanData, context: ScenarioContext
     blocking: false,
     fix: 'Correct the IAM permission, quota or parameter that EC2 reports, or these PVCs stay in the zone.',
   }));
+}
+
+/** Of the snapshots that are used if no fresh one completes. */
+export async function checkTestsOfSnapshots(work: ZonePlanData, context: ScenarioContext): Promise<Precondition[]> {
+  if (work.kind === 'end' || work.looksHealthy) return [];
+  const { cluster, moves } = work;
+  const times = moves.flatMap((move) => (move.snapshot ? [[keyOf(move), move.snapshot.startedAt] as const] : []));
+  const namespaces = [...new Set(moves.map(({ namespace }) => namespace))];
+  const advise = (pvc: string, asOf: string): string =>
+    `If it gets no fresh snapshot, run \`rekindle recover pvc ${pvc} -c ${cluster} --as-of ${asOf}\` afterwards.`;
+  return checkRestoreTests({ cluster, namespaces, dataFrom: Object.fromEntries(times) }, context, advise);
 }
 
 /** The one way back after a commit: the API server confirms that the new volumes were never attached. */

@@ -10,7 +10,7 @@ import { assess } from './assess.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import { outlineEvacuation } from './draft.ts';
-import { createReturnStep, dryRunVolumes, listGuardSteps } from './guard-steps.ts';
+import { checkTestsOfSnapshots, createReturnStep, dryRunVolumes, listGuardSteps } from './guard-steps.ts';
 import type { ZoneFacts, ZonePlanData, ZoneStepState } from './model.ts';
 import { createMemory, type EndPlanData, type EvacuationPlanData, hasSeveralSets } from './model.ts';
 import { createSaveStep } from './saved-pvs.ts';
@@ -42,7 +42,8 @@ export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, Zo
   target: ({ zone }) => `zone ${zone}`,
   assess,
   decide,
-  dryRun: dryRunVolumes,
+  dryRun: async (plan, context) =>
+    (await Promise.all([dryRunVolumes(plan, context), checkTestsOfSnapshots(plan, context)])).flat(),
   outline: (work, facts) => (work.kind === 'end' ? { routine: [] } : outlineEvacuation(work, facts)),
   identify: identifyPlan,
   scopes: (work) => [

@@ -5,28 +5,36 @@ import type { ScenarioContext } from '../../engine/scenario.ts';
 import { findFailedTests } from './proxies.ts';
 
 export interface RestoredData {
+  /** The cluster that was backed up. */
   readonly cluster: string;
-  readonly dataFrom: string | 'now' | 'unknown';
+  /** Of its artefact bucket. Default: that of this recovery. */
+  readonly region?: string;
+  readonly bucket?: string;
+  /** One time for all PVCs, or the times of some by `namespace/name`. */
+  readonly dataFrom: string | 'now' | 'unknown' | Readonly<Record<string, string>>;
   /** By their names in the backup. Null: all. */
   readonly namespaces: readonly string[] | null;
-  /** As `namespace/name`. Default: all of those namespaces. */
-  readonly pvcs?: readonly string[];
 }
 
 /** Warns of a restore point whose restore test failed. It may still be the best data, and no recovery depends on the bucket. */
 export async function checkRestoreTests(
-  { cluster, dataFrom, namespaces, pvcs }: RestoredData,
-  { settings: { region, artefactBucket: bucket }, isPreview }: ScenarioContext,
+  data: RestoredData,
+  { settings, isPreview }: ScenarioContext,
+  advise = (_pvc: string, asOf: string): string => `To use earlier data, re-run with asOf ${asOf}.`,
 ): Promise<Precondition[]> {
-  if (isPreview || dataFrom === 'now' || dataFrom === 'unknown') return [];
+  const { cluster, dataFrom, namespaces, region = settings.region, bucket = settings.artefactBucket } = data;
+  const times = typeof dataFrom === 'string' ? [dataFrom] : Object.values(dataFrom);
+  if (isPreview || times.every((time) => time === 'now' || time === 'unknown')) return [];
   const found = await tryRead(() => findFailedTests({ cluster, region, bucket, namespaces, dataFrom }));
-  const failed = found.kind === 'answer' ? found.answer.filter(({ pvc }) => pvcs?.includes(pvc) ?? true) : [];
-  return failed.slice(0, 5).map(({ pvc, testedAt, detail }) => ({
-    name: `the restore point of PVC ${pvc} passed its restore test`,
-    problem: `the restore point of PVC ${pvc} failed its restore test`,
-    blocking: false,
-    met: false,
-    detail: `at ${formatTime(testedAt)}, ${detail}`,
-    fix: `To use earlier data, re-run with asOf ${new Date(Date.parse(dataFrom) - 60_000).toISOString()}.`,
-  }));
+  return (found.kind === 'answer' ? found.answer : []).slice(0, 5).map(({ pvc, testedAt, detail }) => {
+    const time = Date.parse(typeof dataFrom === 'string' ? dataFrom : (dataFrom[pvc] ?? ''));
+    return {
+      name: `the restore point of PVC ${pvc} passed its restore test`,
+      problem: `the restore point of PVC ${pvc} failed its restore test`,
+      blocking: false,
+      met: false,
+      detail: `at ${formatTime(testedAt)}, ${detail}`,
+      fix: advise(pvc, new Date(time - 60_000).toISOString()),
+    };
+  });
 }

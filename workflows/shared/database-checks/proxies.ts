@@ -13,7 +13,11 @@ const usualCheckSeconds = 3_600;
 
 export const { locateChecks } = proxyActivities<DatabaseActivities>(reading);
 export const { findBaseline } = proxyActivities<DatabaseActivities>(withBucketRetries(reading));
-export const { findFailedTests } = proxyReads<DatabaseActivities>(shortReadOptions);
+/** It only warns, so a plan does not wait for a bucket that is down. */
+export const { findFailedTests } = proxyReads<DatabaseActivities>({
+  ...shortReadOptions,
+  scheduleToCloseTimeout: '10 seconds',
+});
 export const { saveBaseline, saveTestedPoint } = proxyActivities<DatabaseActivities>(changing);
 /** The activity times out first, with a specific message. */
 export const { runCheck, waitForInitialization } = proxyActivities<DatabaseActivities>(

@@ -51,3 +51,19 @@ describe('the evidence of a period', () => {
     expect(page.match(/✓<\/span> passed/g)).toHaveLength(1);
   });
 });
+
+it('the evidence has the last restore test that passed, with its times', () => {
+  const test = (day, result, recoveryTimeSeconds) => ({
+    ...run(day, result, 'restore-test'),
+    report: { decisions: [], plan: null, times: { recoveryTimeSeconds, recoveryPointSeconds: 600 } },
+  });
+  const runs = [
+    test('2026-06-01', 'recovered', 50),
+    test('2026-06-02', 'recovered', 40),
+    test('2026-06-03', 'partial', 9),
+  ];
+  const evidence = buildEvidence(period, runs, head);
+  const lastPassed = { at: '2026-06-02T09:00:00.000Z', seconds: 40, dataLossSeconds: 600 };
+  expect(evidence.restoreTests).toEqual([{ target: 'shop', tests: 3, passed: 2, lastPassed }]);
+  expect(evidencePage(evidence)).toMatch(/Restore tests.*shop.*40\ss.*10\smin/s);
+});

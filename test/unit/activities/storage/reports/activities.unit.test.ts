@@ -6,6 +6,7 @@ import { maxPvcsPerRun } from '../../../../../activities/kubernetes/zones/survey
 import { createS3Activities } from '../../../../../activities/storage/reports/activities.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../../../activities/storage/reports/contract.ts';
 import { KeyRing } from '../../../../../config/keys/key-ring.ts';
+import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { FakeS3Region } from '../../../../adapters/fake-s3.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
@@ -188,5 +189,28 @@ describe('saving a report', () => {
     await activities.saveReport({ ...report, prefix: 'reports/r1' });
     await activities.saveReport({ ...report, prefix: 'reports/r1', markdown: '# Final' });
     expect(s3.objects.get('artefacts/reports/r1/report.md')?.body).toBe('# Final');
+  });
+});
+
+describe('with reportLockDays', () => {
+  const saveReport = () =>
+    createS3Activities({ regions: s3.regions, getLockDays: () => 30, pace }).saveReport({
+      ...{ region: 'us-east-1', bucket: 'artefacts', prefix: 'reports/w/r', json: '{}', markdown: '# Report' },
+    });
+  const listLocks = () => [...s3.objects.values()].map(({ lockedUntil }) => lockedUntil?.getTime());
+
+  it('both files of a report are locked', async () => {
+    expect(await saveReport()).not.toHaveProperty('lockProblem');
+    expect(listLocks()).toEqual(Array(2).fill(pace.now() + 30 * 86_400_000));
+  });
+
+  it('a report that may not be locked is still saved, with the reason', async () => {
+    const put = s3.put.bind(s3);
+    s3.put = async (object) => {
+      if (object.lockedUntil) throw new RekindleError('forbidden', 's3:PutObjectRetention was denied');
+      await put(object);
+    };
+    expect(await saveReport()).toMatchObject({ lockProblem: expect.stringContaining('PutObjectRetention') });
+    expect(listLocks()).toEqual([undefined, undefined]);
   });
 });

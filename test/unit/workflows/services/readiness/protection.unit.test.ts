@@ -74,6 +74,18 @@ it('a healthy cluster has no finding, and each application has its own RPO', asy
   });
 });
 
+it('an application has a last restore test once each of its PVCs has started', async () => {
+  await setUp();
+  const passed = { backup: 'snap-1', at: hoursAgo(2), outcome: 'proved', detail: 'passed' };
+  const measured = { seconds: 40, dataLossSeconds: 3600 };
+  world.answers.readRestoreTests = async () => [
+    { ...passed, claim: 'shop/data', measured },
+    { ...passed, claim: 'web/data' },
+  ];
+  const { applications } = (await check()).found.protection;
+  expect(applications.map(({ lastTest }) => lastTest)).toEqual([{ at: hoursAgo(2), ...measured }, undefined]);
+});
+
 describe('names the deepest cause and its fix when', () => {
   it.each<[string, (last: string) => unknown, string[], string, RegExp]>([
     [
@@ -551,6 +563,17 @@ describe('off-site copies', () => {
     ],
   ])('that %s', async (_title, given, told) => {
     expect((await checkCopy(...given)).told).toEqual(told);
+  });
+
+  it('that were tampered with are urgent, although they are intact', async () => {
+    await checkCopy(0, {});
+    const listing = await world.answers.listOffsiteCopies();
+    world.answers.listOffsiteCopies = async () => ({
+      ...listing,
+      tampering: { 'us-west-2': ['a.gz was overwritten'] },
+    });
+    const { told, text } = await check();
+    expect([told, text]).toEqual([['urgent copy-tampered us-west-2 shop,web'], expect.stringContaining('a.gz was')]);
   });
 
   it('have a time and a key, which the roles of earlier releases may not describe', async () => {
