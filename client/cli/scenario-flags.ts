@@ -31,6 +31,11 @@ function addScenarioFlags(command: Command): Command {
   };
   return command
     .configureHelp({
+      optionDescription(option) {
+        const scenario = findNamed();
+        const own = scenario && listFlagFields(scenario).get(flags.get(option) ?? '')?.description;
+        return own && !option.negate ? own : new Help().optionDescription(option);
+      },
       visibleOptions(shown) {
         const foreign = listForeign(findNamed());
         return new Help().visibleOptions(shown).filter((option) => !foreign.includes(option));

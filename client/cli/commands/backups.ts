@@ -9,6 +9,7 @@ import {
   printText,
   styleOf,
   UsageError,
+  widthOf,
 } from '../output.ts';
 import { renderBackupChanges } from '../render/backup-changes.ts';
 import { renderBackups } from '../render/backups.ts';
@@ -41,7 +42,7 @@ async function show({ output, ...options }: BackupsOptions): Promise<void> {
   const scope = { ...parseScope(options), ...(changes && { changes }) };
   if (changes && (scope.namespace === null || scope.claim !== null))
     throw new UsageError('--changes compares a whole namespace. Pass --namespace, without --pvc.');
-  const render = changes ? renderBackupChanges : renderBackups;
+  const render: typeof renderBackups = changes ? renderBackupChanges : renderBackups;
   await withCheckSession(options, async ({ client, recoveries, history, settings, names }) => {
     const looks = new BackupsClient(client, settings.inventory.temporal, recoveries, history);
     const answers = await Promise.all(
@@ -51,7 +52,12 @@ async function show({ output, ...options }: BackupsOptions): Promise<void> {
     );
     const found = answers.filter((one) => one !== null);
     if (output === 'json') printJson({ clusters: found });
-    else printText(found.map((one) => render(printable(one), styleOf(process.stdout)).join('\n')).join('\n\n'));
+    else
+      printText(
+        found
+          .map((one) => render(printable(one), styleOf(process.stdout), widthOf(process.stdout)).join('\n'))
+          .join('\n\n'),
+      );
   });
 }
 

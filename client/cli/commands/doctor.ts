@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { sandboxHint } from '../../../config/settings.ts';
-import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf } from '../output.ts';
+import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, widthOf } from '../output.ts';
 import { renderFindings } from '../render/findings.ts';
 import { printable } from '../render/format.ts';
 
@@ -14,7 +14,7 @@ export function doctorCommand(): Command {
       const { runDoctor } = await import('../../../worker/doctor/doctor.ts');
       const findings = await runDoctor();
       if (output === 'json') printJson(findings);
-      else printText(renderFindings(printable(findings), styleOf(process.stdout)).join('\n'));
+      else printText(renderFindings(printable(findings), styleOf(process.stdout), widthOf(process.stdout)).join('\n'));
       if (!findings.some(({ state }) => state === 'fail')) return;
       process.exitCode = 1;
       const hint = sandboxHint();

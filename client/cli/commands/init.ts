@@ -11,7 +11,7 @@ import { addDiscoveryOptions, type DiscoveryOptions, discoverClusters, promptFor
 import { listCommonOperators, readClusters, refuseKnownCluster } from '../init/existing-inventory.ts';
 import type { InitTarget } from '../init/write-files.ts';
 import { parseName } from '../options.ts';
-import { printText, styleOf, UsageError } from '../output.ts';
+import { printText, styleOf, UsageError, widthOf } from '../output.ts';
 import { renderFindings } from '../render/findings.ts';
 import { printable } from '../render/format.ts';
 import { renderGrants, renderNextSteps } from '../render/install.ts';
@@ -139,7 +139,7 @@ async function planInstalls(
 async function checkClusters(inventoryPath: string, names: readonly string[]): Promise<void> {
   const { runDoctor } = await import('../../../worker/doctor/doctor.ts');
   const findings = await runDoctor();
-  printText(`${renderFindings(printable(findings), styleOf(process.stdout)).join('\n')}\n\n`);
+  printText(`${renderFindings(printable(findings), styleOf(process.stdout), widthOf(process.stdout)).join('\n')}\n\n`);
   // Workers and agents need this inventory, and the RBAC file has yet to be applied.
   const isDue = (check: string): boolean =>
     names.includes(/^cluster ([^:]+): (?!host agents|permissions|.*etcd)/.exec(check)?.[1] ?? '');

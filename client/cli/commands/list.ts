@@ -5,7 +5,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ListedRecovery, ListFilter } from '../../recoveries/listed-recovery.ts';
 import { loadLocalSettings, type RecoveryBackend, withHistory, withRecoveries } from '../backend.ts';
 import { resolveClusterName } from '../complete-input.ts';
-import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
+import { type OutputOptions, outputOption, printJson, printText, printWarning, widthOf } from '../output.ts';
 import { printable } from '../render/format.ts';
 import { renderList } from '../render/list.ts';
 
@@ -36,7 +36,7 @@ export function listCommand(): Command {
             return runs;
           }, settings));
       if (output === 'json') printJson(found);
-      else printText(renderList(printable(found), Date.now()).join('\n'));
+      else printText(renderList(printable(found), Date.now(), widthOf(process.stdout)).join('\n'));
     });
 }
 

@@ -10,22 +10,23 @@ import {
 import type { Style } from './format.ts';
 import { columns, formatMinute } from './format.ts';
 import { renderGap, renderLastTests } from './protection.ts';
-import { wrapLines } from './wrap.ts';
+import { fitTable, wrapLines } from './wrap.ts';
 
 /** `-o json` is not truncated. */
 const maxRows = 40;
 const maxExposed = 20;
-/** The table of restore points is wider, and is not wrapped. */
+/** Also without a terminal. */
 const findingColumns = 80;
+const optionalColumns = ['size', 'age', 'location', 'verified (UTC)', 'kind'];
 
 /** Backup tools, unprotected PVCs, findings, then the restore points, newest first. */
-export function renderBackups(found: ClusterBackups, style: Style): string[] {
+export function renderBackups(found: ClusterBackups, style: Style, width = Infinity): string[] {
   const { cluster, namespace, claim, velero, tools, points, pointsOmitted, unread, findings = [] } = found;
   const scope = [cluster, namespace, claim].filter((part) => part !== null).join('/');
   const rows = points.slice(0, maxRows);
   const more = points.length - rows.length + pointsOmitted;
   const unusable = rows.filter(({ because }) => because !== null);
-  return [
+  const head = [
     `${style.bold(scope)}: ${plural(points.length, 'restore point')}, ${points.filter(({ usable }) => usable).length} usable`,
     ...columns([
       ['  Velero', velero.version ?? '', velero.detail],
@@ -39,18 +40,28 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
     ...archiveLines(found, style),
     ...unread.map((line) => style.warn(`  not read: ${line}`)),
     ...exposedLines(found, style),
+  ];
+  return [
+    ...wrapLines(head, width),
     ...renderLastTests(found.applications ?? []),
     '',
     ...wrapLines(
       findings.flatMap((one, index) => renderGap(toGap(one, cluster), index + 1, style)),
-      findingColumns,
+      Math.min(findingColumns, width),
     ),
-    ...columns([
-      ['created (UTC)', 'age', 'kind', 'contains', 'name', 'location', 'size', 'usable', 'verified (UTC)'],
-      ...rows.map(rowOf),
-    ]),
+    ...fitTable(
+      [
+        ['created (UTC)', 'age', 'kind', 'contains', 'name', 'location', 'size', 'usable', 'verified (UTC)'],
+        ...rows.map(rowOf),
+      ],
+      width,
+      optionalColumns,
+    ),
     ...(more > 0 ? [`and ${more} older`] : []),
-    ...unusable.map(({ name, because }) => `${name}: ${because}`),
+    ...wrapLines(
+      unusable.map(({ name, because }) => `${name}: ${because}`),
+      width,
+    ),
   ];
 }
 

@@ -1,9 +1,11 @@
 import { groupBy } from '../../../lib/objects.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
 import { columns, type Style } from './format.ts';
+import { hang } from './wrap.ts';
 
 /** The checks, and then each cluster's recoveries, so that those stay on the screen. */
-export function renderFindings(findings: readonly Finding[], style: Style): string[] {
+export function renderFindings(findings: readonly Finding[], style: Style, width = Infinity): string[] {
+  const shownFixes = new Set<string>();
   const checks = findings.filter(
     ({ recovery, state, check }) => !recovery && !(state === 'ok' && check.includes(': permissions, ')),
   );
@@ -13,20 +15,26 @@ export function renderFindings(findings: readonly Finding[], style: Style): stri
       : [{ ...finding, cluster: recovery.cluster, check: recovery.command, mend: recovery.fix }],
   );
   return [
-    ...renderTable(checks, style),
+    ...renderTable(checks, style, width, shownFixes),
     ...[...groupBy(answers, ({ cluster }) => cluster)].flatMap(([cluster, own]) => [
       '',
-      `Commands for ${cluster} (\`rekindle readiness\` checks the backups that they need):`,
-      ...renderTable(own, style),
+      ...hang('', `Commands for ${cluster} (\`rekindle readiness\` checks the backups that they need):`, width),
+      ...renderTable(own, style, width, shownFixes),
     ]),
   ];
 }
 
-function renderTable(findings: readonly Finding[], style: Style): string[] {
+const indent = ' '.repeat(6);
+
+/** Adds its fixes to `shownFixes`, and does not repeat those. */
+function renderTable(findings: readonly Finding[], style: Style, width: number, shownFixes: Set<string>): string[] {
   const paint = { ok: style.good, warn: style.warn, fail: style.bad };
-  const lines = columns(findings.map(({ state, check, found }) => [state, check, found]));
-  return findings.flatMap(({ state, mend }, index) => {
-    const line = paint[state](lines[index] ?? '');
-    return mend === '' ? [line] : [line, `      ${mend}`];
+  const aligned = columns(findings.map(({ state, check, found }) => [state, check, found]));
+  const fits = aligned.every(({ length }) => length <= width);
+  return findings.flatMap(({ state, check, found, mend }, index) => {
+    const lines = fits ? [aligned[index] ?? ''] : hang(state.padEnd(indent.length), `${check}: ${found}`, width);
+    const fix = mend === '' ? [] : hang(indent, shownFixes.has(mend) ? 'The same fix as above.' : mend, width);
+    shownFixes.add(mend);
+    return [...lines.map(paint[state]), ...fix];
   });
 }

@@ -3,6 +3,7 @@ import { adviceFor } from '../../../contracts/recovery/unreadable.ts';
 import { duration } from '../../../lib/text.ts';
 import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { columns } from './format.ts';
+import { fitTable, hang, wrapLines } from './wrap.ts';
 
 /** The fields that Temporal provides without a worker. */
 export function renderListed(recovery: ListedRecovery, now: number, lastStep: string | null): string[] {
@@ -19,10 +20,14 @@ export function renderListed(recovery: ListedRecovery, now: number, lastStep: st
   return columns(facts);
 }
 
-export function renderList(recoveries: readonly ListedRecovery[], now: number): string[] {
+export function renderList(recoveries: readonly ListedRecovery[], now: number, width = Infinity): string[] {
   if (recoveries.length === 0)
-    return ['no recoveries; `rekindle start <scenario>` starts one, and `rekindle list --history` includes older runs'];
-  const table = columns([
+    return hang(
+      '',
+      'no recoveries; `rekindle start <scenario>` starts one, and `rekindle list --history` includes older runs',
+      width,
+    );
+  const rows = [
     ['workflow', 'state', 'started (UTC)', 'duration', 'target'],
     ...recoveries.map((recovery) => [
       recovery.workflowId,
@@ -31,13 +36,13 @@ export function renderList(recoveries: readonly ListedRecovery[], now: number): 
       took(recovery, now),
       recovery.target,
     ]),
-  ]);
+  ];
   const notes = recoveries.flatMap(({ workflowId, status, unreadable }) =>
     unreadable === undefined || status !== 'running'
       ? []
       : ['', `${workflowId} is unreadable: ${unreadable.detail}.`, adviceFor(workflowId, unreadable, true)],
   );
-  return [...table, ...notes];
+  return [...fitTable(rows, width, ['target', 'duration']), ...wrapLines(notes, width)];
 }
 
 function utc(at: Date): string {

@@ -1,6 +1,8 @@
 /** Wraps text between words. A command stays on one line, so that it can be copied. */
+
 import { stripVTControlCharacters } from 'node:util';
 import { Help } from 'commander';
+import { columns } from './format.ts';
 
 const programs = '(?:rekindle|kubectl|velero|helm|aws)';
 /** In backticks, or from a colon or the margin to the end of the line. */
@@ -30,5 +32,22 @@ export function wrapLines(lines: readonly string[], width: number): string[] {
     // Without a short label, only the continuation is indented.
     if (head === '') return hang('', line, width - 2).map((part, index) => (index === 0 ? part : `  ${part}`));
     return hang(head, line.slice(head.length), width);
+  });
+}
+
+/**
+ * A table with a heading row. Omits the `optional` columns, in their order, until it fits. If that is not enough, each row
+ * becomes a paragraph with all its cells.
+ */
+export function fitTable(rows: readonly (readonly string[])[], width: number, optional: readonly string[]): string[] {
+  const [heading = [], ...body] = rows;
+  for (let count = 0; count <= optional.length; count += 1) {
+    const omitted = optional.slice(0, count);
+    const lines = columns(rows.map((row) => row.filter((_, index) => !omitted.includes(heading[index] ?? ''))));
+    if (lines.every(({ length }) => length <= width)) return lines;
+  }
+  return body.flatMap(([first = '', ...rest]) => {
+    const cells = rest.flatMap((cell, index) => (cell === '' ? [] : `${heading[index + 1]}: ${cell}`));
+    return [first, ...hang('  ', cells.join(', '), width)];
   });
 }
