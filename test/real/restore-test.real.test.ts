@@ -16,6 +16,7 @@ import { createSnapshot, until } from './lab/volumes.ts';
 const [primary, replica] = ['primary', 'replica'].map((role) => new Database('tested', `ledger-${role}-0`));
 /** Records each archived segment with its sender's address. Any pod can reach it. */
 const archive = new Database('tested-archive');
+const features = ['restore-test', 'claim-staging', 'consistency-check'];
 let isWriting = true;
 let writes = Promise.resolve();
 
@@ -65,6 +66,8 @@ async function startArchiving() {
     await database.kubectl('delete', 'pod', database.pod);
     await until(`${database.pod} to restart`, async () => (await database.sql('select 1').catch(String)) === '1');
   }
+  // After a start, archive_timeout applies only once the checkpointer has woken up.
+  await primary.sql('checkpoint');
 }
 
 async function keepWriting() {
@@ -76,7 +79,7 @@ async function keepWriting() {
 
 beforeAll(async () => {
   await stopWorker();
-  await configureRekindle(describeInventory(), ['restore-test']);
+  await configureRekindle(describeInventory(), features);
   await Promise.all([startWorker(), archive.create('ext4')]);
   const chart = [labSource('ledger-chart'), `--set=image=${postgresImage}`];
   await helm(primary.namespace, ['install', '--create-namespace', 'ledger', ...chart]);

@@ -25,7 +25,8 @@ export default defineConfig({
       round(4, ['acceptance']),
       round(5, ['large-database']),
       round(6, ['denied-driver']),
-      round(7, ['cloudnative-pg']),
+      round(7, ['restore-test']),
+      round(8, ['cloudnative-pg']),
     ],
   },
 });

@@ -5,7 +5,7 @@ import { hang } from './wrap.ts';
 
 /** The checks, and then each cluster's recoveries, so that those stay on the screen. */
 export function renderFindings(findings: readonly Finding[], style: Style, width = Infinity): string[] {
-  const shownFixes = new Set<string>();
+  const shownFixes = new Map<string, string>();
   const checks = findings.filter(
     ({ recovery, state, check }) => !recovery && !(state === 'ok' && check.includes(': permissions, ')),
   );
@@ -26,15 +26,21 @@ export function renderFindings(findings: readonly Finding[], style: Style, width
 
 const indent = ' '.repeat(6);
 
-/** Adds its fixes to `shownFixes`, and does not repeat those. */
-function renderTable(findings: readonly Finding[], style: Style, width: number, shownFixes: Set<string>): string[] {
+/** `shownFixes` has the check at which each fix was printed. Later checks refer to it. */
+function renderTable(
+  findings: readonly Finding[],
+  style: Style,
+  width: number,
+  shownFixes: Map<string, string>,
+): string[] {
   const paint = { ok: style.good, warn: style.warn, fail: style.bad };
   const aligned = columns(findings.map(({ state, check, found }) => [state, check, found]));
   const fits = aligned.every(({ length }) => length <= width);
   return findings.flatMap(({ state, check, found, mend }, index) => {
     const lines = fits ? [aligned[index] ?? ''] : hang(state.padEnd(indent.length), `${check}: ${found}`, width);
-    const fix = mend === '' ? [] : hang(indent, shownFixes.has(mend) ? 'The same fix as above.' : mend, width);
-    shownFixes.add(mend);
+    const first = shownFixes.get(mend);
+    const fix = mend === '' ? [] : hang(indent, first === undefined ? mend : `See the fix of "${first}".`, width);
+    shownFixes.set(mend, first ?? check);
     return [...lines.map(paint[state]), ...fix];
   });
 }

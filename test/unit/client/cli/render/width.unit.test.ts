@@ -29,5 +29,5 @@ it('`doctor` fits the terminal, and states a fix once', () => {
   const lines = renderFindings(findings, plain, 80);
   expect(findWide(lines)).toEqual([]);
   expect(lines.filter((line) => line.includes('Install Velero'))).toHaveLength(1);
-  expect(lines.at(-1)).toBe('      The same fix as above.');
+  expect(lines.at(-1)).toBe('      See the fix of "prod: Velero".');
 });
