@@ -6,7 +6,7 @@ import { deleteVolumeBehind } from '../../sandbox/faults/volume-deleted.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { listLeftovers } from '../worlds/restore-test-world.ts';
-import { listVolumes, readFile, writeData } from './data.ts';
+import { linkDataDirectories, listVolumes, readFile, writeData } from './data.ts';
 import type { Ground } from './ground.ts';
 import { type Installation, patience } from './installation.ts';
 import { getAddedName } from './manifests.ts';
@@ -170,6 +170,7 @@ async function drill({ ground, app, saved, newer }: Situation) {
 
 /** Every volume must pass, each database by starting. */
 async function testRestore({ ground, app, newer }: Situation) {
+  await linkDataDirectories(app);
   const run = await ground.recover('test-restore', '-c', 'prod', '-n', app.namespace);
   const faults = (await listVolumes(app)).flatMap(({ pvc, engine }) => {
     const check = run.report?.evidence.find(({ target }) => target === `PVC ${app.namespace}/${pvc}`);

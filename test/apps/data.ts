@@ -1,9 +1,12 @@
 /** Writes and reads an application's data: a file on every volume, and rows in every database. */
+
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { databaseAnnotation, primaryAnnotation } from '../../sandbox/cluster/kwok-stages.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { dataDirectory } from '../../sandbox/controllers/postgres/postgres-server.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { boundVolume } from '../../sandbox/seed/bound-volume.ts';
 import { type Installation, makeUnique, patience } from './installation.ts';
@@ -100,4 +103,24 @@ export async function writeData(installation: Installation, word: string) {
     return Object.values(data).every(({ rows }) => rows?.includes(id) ?? true) && data;
   };
   return waitFor(`row ${id} on every server`, readReplicated, { ...patience, timeoutMs: 90_000 });
+}
+
+/** The sandbox's PostgreSQL ignores PGDATA. This links that path to its files, in each snapshot. */
+export async function linkDataDirectories(installation: Installation) {
+  const { api, cloud, context } = installation.access;
+  for (const { pod, engine, bound } of await listVolumes(installation)) {
+    if (engine !== engines.postgresql) continue;
+    const { spec } = await api.get(resources.pods, { namespace: installation.namespace, name: pod });
+    const [{ env = [], volumeMounts }] = spec.containers;
+    const named = env.find(({ name }) => name === 'PGDATA')?.value;
+    const mount = volumeMounts.find(({ mountPath }) => named?.startsWith(`${mountPath}/`));
+    if (mount === undefined) continue;
+    for (const { SnapshotId } of await cloud.snapshots({ 'volume-id': bound.handle })) {
+      const root = context.path('snapshots', SnapshotId);
+      const link = join(root, mount.subPath ?? '', relative(mount.mountPath, named));
+      if (existsSync(link)) continue;
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(relative(dirname(link), dataDirectory(root)), link);
+    }
+  }
 }

@@ -18,9 +18,13 @@ find_marker() {
   wanted=$1
   shift
   marker=$(printf '%s\n' "${named:-$mounts}" | while IFS= read -r place; do
-    find "$place/" -maxdepth 6 -type f '(' "$@" ')' 2>/dev/null
-  done | tr '\n' '\0' | xargs -0 -r ls -td | head -n 1)
-  [ -n "$marker" ] || finish failed "the snapshot holds no database: there is no $wanted in ${named:-its volumes}"
+    find "$place/" -maxdepth 6 -name lost+found -prune -o -type f '(' "$@" ')' -print
+  done 2>"$work/find.log" | tr '\n' '\0' | xargs -0 -r ls -td | head -n 1)
+  [ -z "$marker" ] || return 0
+  # What cannot be read may hold the database.
+  denied=$(grep 'Permission denied' "$work/find.log" | head -n 1)
+  [ -z "$denied" ] || finish untested "the pod's user may not read the volume: $denied"
+  finish failed "the snapshot holds no database: there is no $wanted in ${named:-its volumes}"
 }
 
 # Sets `$server` to the first of these programs that the image has.

@@ -111,11 +111,13 @@ export class ShellPods {
     home: string,
   ): Promise<Map<string, string> | undefined> {
     const sources = new Map<string, string>();
-    const { fsGroup } = pod.spec?.securityContext ?? {};
+    const { runAsUser, fsGroup } = pod.spec?.securityContext ?? {};
     for (const { name, source } of volumes) {
       const directory = await volumeDirectory(this.#options.view, pod, source);
       if (directory === undefined) return undefined;
       sources.set(name, directory);
+      // The sandbox's servers ignore the pod's user, who would have written the files.
+      if (runAsUser !== undefined) await promisify(execFile)('chown', ['-hR', `${runAsUser}`, directory]);
       // As the kubelet does.
       if (fsGroup !== undefined)
         await promisify(execFile)('sh', ['-c', 'chgrp -R "$0" "$1" && chmod -R g+rwX "$1"', `${fsGroup}`, directory]);
@@ -131,7 +133,7 @@ export class ShellPods {
 
   async #openImage(image: string): Promise<Image> {
     const { view, postgresql } = this.#options;
-    const [name] = /postgres|mariadb|mysql|redis|mongo/.exec(image) ?? [];
+    const [name] = /postgres|mariadb|mysql|redis|mongo/.exec(image.replace('valkey', 'redis')) ?? [];
     const locate = async (part: 'mariadb' | 'mysql' | 'redis' | 'mongodb' | 'mongosh'): Promise<string> =>
       (await ensurePart(part, view.report)).path;
     if (name === 'mariadb' || name === 'mysql' || name === 'redis') {
