@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { V1Pod } from '@kubernetes/client-node';
@@ -24,6 +24,7 @@ mount --make-unbindable "$root"
 bind() { mkdir -p "$1" "$root$2"; mount --rbind "$1" "$root$2"; }
 for path in /usr /etc /bin /sbin /lib /lib64 /dev /proc /sys; do [ ! -d "$path" ] || bind "$path" "$path"; done
 mount -t tmpfs none "$root/dev/shm"
+mount --bind "$root.passwd" "$root/etc/passwd"
 while [ "$1" != -- ]; do bind "$1" "$2"; shift 2; done
 shift
 mkdir -p "$root/tmp"
@@ -83,6 +84,10 @@ export class ShellPods {
       ]),
     ];
     mkdirSync(join(home, 'root'), { recursive: true });
+    const { runAsUser = 0, runAsGroup = 0 } = pod.spec?.securityContext ?? {};
+    // In place of the nss_wrapper with which the images of PostgreSQL name any user.
+    const user = `pod:x:${runAsUser}:${runAsGroup}::/:/bin/false\n`;
+    writeFileSync(join(home, 'root.passwd'), readFileSync('/etc/passwd', 'utf8') + user);
     const namespaces = ['--mount', '--net', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
     const line = ['--pdeathsig', 'KILL', 'unshare', ...namespaces, 'sh', '-c', enter, 'sh', join(home, 'root')];
     const child = spawn('setpriv', [...line, ...mounts, '--', ...(container.command ?? [])], {
@@ -93,7 +98,6 @@ export class ShellPods {
     await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
     if (child.exitCode !== null) throw new Error(`pod ${pod.metadata?.name} needs root, for namespaces of its own`);
     this.#running.set(uid, child);
-    const { runAsUser = 0, runAsGroup = 0 } = pod.spec?.securityContext ?? {};
     await publishExecTarget(view.api, pod, {
       ...image.environment,
       ...(await containerEnvironment(view.api, pod, container)),
