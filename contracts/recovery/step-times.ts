@@ -34,10 +34,11 @@ function getKind(scenario: string, { id, timedAs }: EstimatedStep): string {
   return timedAs ?? `${scenario}/${id}`;
 }
 
-/** Null for a run that says nothing of the next: one that did not succeed, or that shared its worker with other child recoveries. */
+/** Null if its scenario does not use such times, if it did not succeed, or if it shared its worker with other child recoveries. */
 export function measureRun(report: Report): TimedRun | null {
   const { slug: scenario, target, recoveryId, plan, result, parentWorkflowId } = report;
-  if (plan === null || result?.status !== 'recovered' || parentWorkflowId !== undefined) return null;
+  if (plan?.estimateBasis === undefined || result?.status !== 'recovered' || parentWorkflowId !== undefined)
+    return null;
   const steps = plan.steps.flatMap((step) => {
     const seconds = measureStep(step.id, report.steps);
     const { defaultSeconds = step.expectedSeconds } = step;

@@ -20,7 +20,7 @@ const features = ['restore-test', 'claim-staging', 'consistency-check'];
 let isWriting = true;
 let writes = Promise.resolve();
 
-/** As Bitnami's chart and image run it. Its nss_wrapper names the user, for which a mounted file stands in. */
+/** As Bitnami's chart and image run it. A mounted file replaces its nss_wrapper, which names the user. */
 const bitnamiPod = {
   securityContext: { fsGroup: 1001 },
   volumes: [{ name: 'scratch', emptyDir: {} }],

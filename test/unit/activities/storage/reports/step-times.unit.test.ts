@@ -24,7 +24,7 @@ function finishRun(seconds, { gap = 0, ...fields } = {}) {
   const report = {
     ...{ cluster: 'prod', slug: rebind.scenario, target: rebind.target, recoveryId: `run-${count}` },
     result: { status: 'recovered' },
-    plan: { steps: [stop, waitReady] },
+    plan: { estimateBasis: 'guess', steps: [stop, waitReady] },
     steps: [
       { id: stop.id, state: 'done', startedAt: 1000, endedAt: 3000 },
       { id: waitReady.id, state: 'done', startedAt, endedAt: startedAt + seconds * 1000 },
@@ -50,7 +50,7 @@ it('the checkpoint before a step counts, but not a pause', async () => {
   expect(await estimate(waitReady, { target: 'other' })).toBe(6);
 });
 
-it('a restore test stands in until a recovery is measured, and the same target comes first', async () => {
+it('a restore test is used until a recovery is measured, and the same target comes first', async () => {
   await finishRun(40, { slug: 'restore-test', target: 'PVCs of shop' });
   expect([await estimate(), await estimate(stop)]).toEqual([40, null]);
   await finishRun(20, { target: 'claim blog/data' });
@@ -68,7 +68,9 @@ it('a run with much more or less work says nothing', async () => {
 });
 
 it('a measured plan is compared by its default', async () => {
-  await finishRun(3, { plan: { steps: [{ ...waitReady, expectedSeconds: 2, defaultSeconds: 15 }] } });
+  await finishRun(3, {
+    plan: { estimateBasis: 'measured', steps: [{ ...waitReady, expectedSeconds: 2, defaultSeconds: 15 }] },
+  });
   expect(await estimate()).toBe(3);
 });
 
