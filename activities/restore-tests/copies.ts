@@ -1,4 +1,5 @@
 /** Creates and deletes the copies of a test. */
+
 import { marks } from '../../contracts/marks.ts';
 import {
   expiresAtAnnotation,
@@ -16,6 +17,7 @@ import { getRecoveryId } from '../kubernetes/api/annotations.ts';
 import { findObject } from '../kubernetes/api/find-object.ts';
 import { kind, kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import { waitForPvController } from '../kubernetes/volumes/swap-volume.ts';
 import { poll } from '../runtime/polling.ts';
 import type { StagingContext } from '../volume-staging/context.ts';
 import { removeStaging } from '../volume-staging/finish.ts';
@@ -112,7 +114,9 @@ async function createVolume(
   }
   const restored = { volume, volumeId, pvName: request.pvName, sizeGiB: request.sizeGiB };
   const [writer, namespace] = [{ ...context, input: identity }, getScratchNamespace(recoveryId)];
-  await ensure(writer, kinds.volume, buildPv(namespace, restored));
+  const pv = buildPv(namespace, restored) as PersistentVolume;
+  await ensure(writer, kinds.volume, pv);
+  await waitForPvController(context.port, { ...pv, status: { phase: 'Pending' } }, pace);
   await ensure(writer, kinds.claim, buildPvc(namespace, restored));
 }
 

@@ -39,7 +39,9 @@ export async function benchRestoreTest(ground: BenchGround, rounds: number): Pro
     runs.push({ floor, ...(await measureTest(ground, namespace)) });
   }
   await removeNamespace(access, namespace);
-  const [floor, checked, planning, deletion] = ['floor', 'checked', 'planning', 'deletion'].map((name) =>
+  // Some runs of the script take twice as long as others.
+  const floor = Math.min(...runs.map((run) => run.floor));
+  const [checked, planning, deletion] = ['checked', 'planning', 'deletion'].map((name) =>
     median(runs.map((run) => run[name])),
   );
   return [
@@ -54,7 +56,7 @@ export async function benchRestoreTest(ground: BenchGround, rounds: number): Pro
       ],
     ]),
     '',
-    `Medians of ${rounds} runs, with the [emulated timing](#emulated-timing) of AWS. The time counts from approval. The floor is a script that creates ` +
+    `Medians of ${rounds} runs, with the [emulated timing](#emulated-timing) of AWS. The time counts from the finished plan. The floor is the fastest run of a script that creates ` +
       'the volume and the pod, starts the server, and runs `pg_amcheck` and a count.',
   ].join('\n');
 }
@@ -68,11 +70,11 @@ async function measureTest(ground: BenchGround, namespace: string) {
   if (result.status !== 'recovered') throw new Error(`the test ended ${JSON.stringify(result)}`);
   const { steps, timeline } = await handle.query(reportQuery);
   console.log(steps.map(({ id, startedAt, endedAt }) => `  ${id} ${endedAt - startedAt} ms`).join());
-  const approvedAt = timeline.find(({ what }) => /approv/.test(what)).at;
+  const plannedAt = timeline.find(({ event }) => event === 'planned').at;
   const checkedAt = steps.find(({ id }) => id === 'check-copies').endedAt;
   return {
-    planning: (approvedAt - began) / 1000,
-    checked: (checkedAt - approvedAt) / 1000,
+    planning: (plannedAt - began) / 1000,
+    checked: (checkedAt - plannedAt) / 1000,
     deletion: (ended - checkedAt) / 1000,
   };
 }
@@ -88,27 +90,37 @@ async function measureScript({ sandbox, access }: BenchGround, production: strin
   const copy = { namespace, name: 'copy' };
   const { path: kubectl } = await ensurePart('kubectl');
   const inCopy = (...command: string[]) =>
-    promisify(execFile)(kubectl, ['-n', namespace, 'exec', copy.name, '--', ...command], { env: sandbox.env });
+    promisify(execFile)(kubectl, ['-n', namespace, 'exec', copy.name, '--', ...command], {
+      env: { ...sandbox.env, HOME: sandbox.dir },
+    });
   const connection = { endpoint: sandbox.awsEndpoint, region: homeRegion, credentials: sandboxCredentials };
   // Gets the same latency.
   const ec2 = new EC2Client({ ...connection, customUserAgent: 'aws-cli' });
   await api.create(resources.namespaces, { metadata: { name: namespace } });
 
   const began = performance.now();
+  const logTime = (what: string) => console.log(`  script: ${what} after ${Math.round(performance.now() - began)} ms`);
   const request = { SnapshotId: snapshotId, AvailabilityZone: volume.zone, VolumeType: 'gp3' };
   const { VolumeId, Size } = await ec2.send(new CreateVolumeCommand(request));
   const describe = async () => (await ec2.send(new DescribeVolumesCommand({ VolumeIds: [VolumeId] }))).Volumes[0];
   await waitFor('the volume', async () => (await describe()).State === 'available', patience);
+  logTime('created');
   const restored = { volume, pvName: namespace, volumeId: VolumeId, sizeGiB: Size };
   const wanted = buildPod(subject, { ...copy, defaultImage: '', lifetimeSeconds: 600 });
   await api.create(resources.volumes, buildPv(namespace, restored));
+  // Otherwise the PVC may stay Pending until the PV controller's next resync.
+  const isSeen = async () => (await api.get(resources.volumes, { name: namespace })).status.phase !== 'Pending';
+  await waitFor('the PV', isSeen, patience);
   await api.create(resources.claims, buildPvc(namespace, restored));
   await api.create(resources.pods, { ...wanted, spec: { ...wanted.spec, priorityClassName: undefined } });
   await waitFor('the pod', async () => (await api.get(resources.pods, copy)).status.phase === 'Running', patience);
+  logTime('attached');
   const paths = volume.mounts.map(({ mountPath }) => mountPath);
   await inCopy('sh', '-c', joinScripts('copy', 'copy-postgresql'), 'sh', '', '', ...paths);
+  logTime('started');
   const check = `PGOPTIONS='-c default_transaction_read_only=off' pg_amcheck --install-missing postgres`;
   const { stdout } = await inCopy('sh', '-ec', `${check}; psql -Atc 'select count(*) from orders' postgres`);
+  logTime('checked');
   const seconds = (performance.now() - began) / 1000;
 
   if (Number(stdout) !== rows) throw new Error(`the script counted ${stdout}`);

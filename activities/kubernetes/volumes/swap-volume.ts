@@ -132,10 +132,10 @@ export function originalOf(holder: RecoveryIdentity, original: PersistentVolume)
 const pvControllerPatienceMs = 3_000;
 
 /**
- * A change of a Lost PVC makes the PV controller bind it, but only if its cache already has the new PV. Otherwise the PVC stays Lost
+ * The PV controller binds a new or changed PVC only if its cache already has the new PV. Otherwise the PVC stays Pending or Lost
  * until the controller's next resync, up to 15 s later.
  */
-async function waitForPvController(
+export async function waitForPvController(
   port: KubernetesPort,
   created: PersistentVolume,
   pace: ActivityRuntime,
