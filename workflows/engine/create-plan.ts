@@ -72,7 +72,7 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   const leased = scenario.actsOn?.(admitted.input) ?? admitted.input.cluster;
   const openRuns =
     namesOpenRuns && findDirectRuntime() ? findOpenRuns(leased, context.workflowId).catch(() => []) : null;
-  const earlierRuns = findDirectRuntime() && findEarlierRuns(admitted);
+  const earlierRuns = findDirectRuntime() && flags.planHasCurrentFields.isOn() ? findEarlierRuns(admitted) : undefined;
   let facts: Facts;
   try {
     facts = await scenario.assess(admitted, context, approved, fromHosts);

@@ -72,13 +72,14 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
     command.option('--all-lost', 'Restore every lost PVC of the namespace, with one approval');
   for (const option of command.options) if (commonFlags.includes(option.name())) option.helpGroup('Common flags:');
   if (argument !== undefined) command.hook('preAction', () => setArgumentField(command, argument.field));
-  return command.action(() =>
-    hasSeveralPvcs(command) ? recover('cluster-recovery', selectPvcs(command)) : recover(slug, command.opts()),
-  );
+  return command.action(() => recover(slug, command));
 }
 
-async function recover(slug: Slug, options: StartOptions): Promise<void> {
-  return (await import('../start-recovery.ts')).start(slug, { ...options, wait: true }, { confirm: true });
+async function recover(slug: Slug, command: Command): Promise<void> {
+  const isSeveral = hasSeveralPvcs(command);
+  const scenario = isSeveral ? 'cluster-recovery' : slug;
+  const options = isSeveral ? selectPvcs(command) : command.opts<StartOptions>();
+  return (await import('../start-recovery.ts')).start(scenario, { ...options, wait: true }, { confirm: true });
 }
 
 /** Stores the arguments as if they were the field's flag. */
