@@ -1,3 +1,7 @@
+/**
+ * Tests the restore of a backup's PVCs in turn. The scenario restore-test starts the database on an EBS snapshot. Any other
+ * copy is only mounted, as is a snapshot without that scenario's permissions. Readiness reads the results.
+ */
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
 import { workflowId, workflowType } from '../../../contracts/restore-test.ts';
