@@ -27,7 +27,14 @@ import {
   readEbsVolumes,
 } from '../lost-volumes/lost-claims.ts';
 import type { Outcome, OutcomeActivities, OutcomeCheckInput } from './contract.ts';
-import { type AwsState, inspectState, type StateInspection, type Symptom, selectInScope } from './inspect-state.ts';
+import {
+  type AwsState,
+  inspectState,
+  listNamedPvcs,
+  type StateInspection,
+  type Symptom,
+  selectInScope,
+} from './inspect-state.ts';
 
 export type { OutcomeActivities } from './contract.ts';
 
@@ -176,7 +183,7 @@ async function findLostPvcs(
   // that a controller has created since. Kubernetes timestamps have whole seconds.
   const others = pvcs.filter(
     ({ metadata: { namespace, name, creationTimestamp = '' } }) =>
-      (scope.pvc !== undefined && !scope.membersChecked && name !== scope.pvc) ||
+      (!scope.membersChecked && listNamedPvcs(scope)?.includes(name) === false) ||
       (Date.parse(creationTimestamp) > startedAt - 1000 &&
         restored?.every((path) => path !== namespace && path !== `${namespace}/${name}`)),
   );

@@ -264,11 +264,16 @@ export interface ObjectsInScope {
   readonly services: readonly Service[];
 }
 
+/** Undefined if the scope is not limited to some PVCs. */
+export function listNamedPvcs({ pvc, pvcs }: OutcomeScope): readonly string[] | undefined {
+  return pvc === undefined ? pvcs : [pvc];
+}
+
 /** Narrows the objects of the listed namespaces to those in scope. Pure. */
 export function selectInScope(state: LiveState, all: readonly LiveWorkload[], scope: OutcomeScope): ObjectsInScope {
   const { resources, selector } = scope;
   if (scope.infrastructureOnly) return { workloads: all, cronJobs: state.cronJobs, pvcs: [], services: [] };
-  const named = scope.pvc === undefined ? scope.pvcs : [scope.pvc];
+  const named = listNamedPvcs(scope);
   if (named !== undefined) {
     const users = all.filter((workload) => named.some((pvc) => usesPvc(workload, pvc)));
     // The pods of an operator such as CloudNativePG have no listed controller, and are replicas of one another all the same.
