@@ -28,7 +28,8 @@ export function keepsRecordedReport(workflowType: string): boolean {
  * that changes which activities its steps call.
  */
 export function getHistoryMarker(workflowType: string): string {
-  const isChanged = replacesVolumes(workflowType) || ['clusterBackup', 'clusterWatch'].includes(workflowType);
+  const isChanged =
+    replacesVolumes(workflowType) || ['clusterBackup', 'clusterWatch', 'clusterRecovery'].includes(workflowType);
   return isChanged ? 'history-version-4' : 'history-version-3';
 }
 

@@ -16,6 +16,8 @@ export const setLimits = {
   bind: 180,
   /** How long the sets that have made a transition wait for the next one. More than a pod's default grace period. */
   patience: 45,
+  /** The same in a batch, where the sets that lag continue at once, in a call of their own. */
+  batchPatience: 3,
 } as const;
 
 /** The step that finishes the sets which have failed in any transition. */

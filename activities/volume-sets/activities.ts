@@ -41,7 +41,7 @@ export function createVolumeSetActivities({
     };
   };
   const run = (input: SetsInput, transition: Transition): Promise<SetOutcomes> =>
-    runEachSet(input, pace, (set, own) => transition(open(input, own), set));
+    runEachSet(input, pace, (set, own) => transition(open({ ...input, ...set.owner }, own), set));
   return {
     /** Safe to retry: reads only. */
     readVolumeSets: (input) => run(input, readSet),

@@ -75,6 +75,8 @@ const setPvc = z.strictObject({
 
 const volumeSet = z.strictObject({
   id: text,
+  /** In a batch: the recovery that the set belongs to, instead of the caller. */
+  owner: z.strictObject(identity).optional(),
   pvcs: z.array(setPvc).min(1),
   /** The pods or workloads to stop. `isClient`: it reaches the data over the network. */
   holds: z.array(heldWorkloadSchema.extend({ deletesJob: flag, isClient: flag })),

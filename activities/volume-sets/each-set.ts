@@ -31,7 +31,9 @@ export async function runEachSet(
   transition: (set: VolumeSet, pace: ActivityRuntime) => Promise<SetResult>,
 ): Promise<SetOutcomes> {
   const patienceMs = setLimits.patience * 1000;
-  let waitingSince = hasWaitingSets ? pace.now() : Infinity;
+  const isBatch = sets.some(({ owner }) => owner !== undefined);
+  let deadline = hasWaitingSets ? pace.now() + patienceMs : Infinity;
+  let hasSuccess = false;
   const settled = await Promise.allSettled(
     sets.map(async (set) => {
       let status = 'it has not finished yet';
@@ -45,15 +47,16 @@ export async function runEachSet(
           pace.report(sets.length === 1 ? detail : `PVC ${set.id}: ${detail}`);
         },
         async sleep(milliseconds) {
-          if (pace.now() - waitingSince >= patienceMs) throw new RekindleError('not-yet', status);
+          if (pace.now() >= deadline) throw new RekindleError('not-yet', status);
           await pace.sleep(milliseconds);
         },
       });
-      waitingSince = pace.now();
+      deadline = pace.now() + (isBatch ? setLimits.batchPatience * 1000 : patienceMs);
+      hasSuccess = true;
       return result;
     }),
   );
-  const isOverdue = waitingSince < Infinity && pace.now() - pace.began() >= patienceMs;
+  const isOverdue = (isBatch && hasSuccess) || (deadline < Infinity && pace.now() - pace.began() >= patienceMs);
   return settled.map((outcome) => {
     if (outcome.status === 'fulfilled') return outcome.value;
     const error = markLastingOutage(outcome.reason, pace);

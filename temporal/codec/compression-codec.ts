@@ -12,13 +12,18 @@ const compressed = 'binary/zlib';
 const minActivityBytes = 256 * 1024;
 /** Programs read results and queries without a codec, so those are compressed only close to Temporal's limit of 2 MiB. */
 const minWorkflowBytes = 2_000_000;
+/** A workflow's second argument is its state, which only workers read. A parent stores one for each member of a batch. */
+const minStateBytes = 8 * 1024;
 /** Lists of Kubernetes and EC2 objects shrink by a factor of 10 to 20, so Temporal would reject a larger one anyway. */
 const maxBytes = 64 * 1024 ** 2;
 
 export class CompressionCodec implements PayloadCodec {
   encode(payloads: Payload[], context?: SerializationContext): Promise<Payload[]> {
-    const minBytes = context?.type === 'activity' ? minActivityBytes : minWorkflowBytes;
-    return Promise.all(payloads.map((payload) => compress(payload, minBytes)));
+    const getMinBytes = (index: number): number => {
+      if (context?.type === 'activity') return minActivityBytes;
+      return index === 0 ? minWorkflowBytes : minStateBytes;
+    };
+    return Promise.all(payloads.map((payload, index) => compress(payload, getMinBytes(index))));
   }
 
   decode(payloads: Payload[]): Promise<Payload[]> {

@@ -9,7 +9,7 @@ import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { failureDetails } from '../../errors/advice.ts';
 import { formats } from '../../errors/formats.ts';
 import { adviseAlternatives } from '../../workflows/engine/alternatives.ts';
-import { type BatchRequest, planBatch } from '../../workflows/engine/batch.ts';
+import { type BatchRequest, planBatch } from '../../workflows/engine/batch/confirm-plans.ts';
 import { createPlan, type PlanRequest } from '../../workflows/engine/create-plan.ts';
 import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
 import { failureFacts } from '../../workflows/engine/failure.ts';

@@ -19,9 +19,11 @@ export interface ExecutionState {
   readonly memory: unknown;
   readonly undo: UndoRecord;
   readonly scopes: readonly string[];
+  /** Its parent runs the first steps, together with those of other children. */
+  readonly awaitsHandOver?: true;
 }
 
-/** The state that a recovery carries through continue-as-new, or with which its parent starts it (`batch.ts`). JSON only. */
+/** The state that a recovery carries through continue-as-new, or with which its parent starts it (`batch/`). JSON only. */
 export type ContinueAsNewState = (PlanningState | ExecutionState) & {
   /** Version of the `recovery-state` format. Version 1 is always an `ExecutionState`. */
   readonly version?: number;

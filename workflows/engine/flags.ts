@@ -5,7 +5,7 @@
 
 import { inWorkflowContext, patched } from '@temporalio/workflow';
 import { findDirectRuntime } from './direct-calls.ts';
-import { findMigration, isMigrated } from './migration/migration.ts';
+import { findMigration } from './migration/migration.ts';
 
 interface Flag {
   /** The first release that has the behaviour. */
@@ -90,10 +90,10 @@ export const flags = {
     reason: 'Release 0.1.0 always waited for an operator, and its history has the answer.',
     isOn: (): boolean => findMigration()?.isRelease010 !== true,
   },
-  plansChildrenInBatches: {
-    since: '0.3.0',
-    reason: 'A run that began without batches plans each child separately.',
-    isOn: (): boolean => !isMigrated() && patched('direct-steps'),
+  recoversVolumesTogether: {
+    since: '0.5.0',
+    reason: 'The children of an earlier release run all their steps themselves.',
+    isOn: isLive,
   },
   takesOverOpenChildren: {
     since: '0.5.0',
@@ -134,6 +134,11 @@ export const flags = {
   },
 
   // Volumes
+  placesVolumesTogether: {
+    since: '0.5.0',
+    reason: 'Earlier plans placed the pods of each PVC alone.',
+    isOn: isInPlanner,
+  },
   readsAttributesClasses: {
     since: '0.2.0',
     reason: 'Earlier reads have neither siblings nor classes, which must not count as a missing class.',

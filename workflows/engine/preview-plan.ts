@@ -1,5 +1,6 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
+import type { PlacedVolume } from '../../activities/kubernetes/volumes/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import { mergeInitializations } from '../../contracts/ebs-timing.ts';
 import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
@@ -22,6 +23,7 @@ export type PlanPreview =
       readonly failingBefore?: readonly FailingObject[];
       readonly plan: Omit<Plan, 'steps'>;
       readonly consequences?: PlanConsequences;
+      readonly volumes?: readonly PlacedVolume[];
     }
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
   | ({ readonly kind: 'refused'; readonly code: Code; readonly message: string } & Advice);
@@ -82,7 +84,14 @@ function previewVerdict<Input extends RecoveryInput, Facts, Work, Memory>(
   if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
   const { steps: _steps, ...plan } = withOutline(whole, scenario, verdict.work, facts, admitted);
   const { failingBefore } = scenario.outcomeScope?.(admitted.input, facts, verdict.work) ?? {};
-  return { kind: 'planned', plan, consequences: listConsequences(whole), ...(failingBefore && { failingBefore }) };
+  const volumes = scenario.listPlacedVolumes?.(verdict.work) ?? [];
+  return {
+    kind: 'planned',
+    plan,
+    consequences: listConsequences(whole),
+    ...(failingBefore && { failingBefore }),
+    ...(volumes.length > 0 && { volumes }),
+  };
 }
 
 /** The fields of a parent's draft that tell the approver what its child recoveries delete and cannot roll back. Pure. */
@@ -107,4 +116,9 @@ function toEndedPreview(code: Code, message: string, next: string = entryOf(code
   return entryOf(code).kind === 'nothing-to-do'
     ? { kind: 'nothing-to-do', code, message }
     : { kind: 'refused', code, message, next };
+}
+
+export function addWarnings(preview: PlanPreview, warnings: readonly string[]): PlanPreview {
+  if (preview.kind !== 'planned') return preview;
+  return { ...preview, plan: { ...preview.plan, warnings: [...warnings, ...preview.plan.warnings] } };
 }

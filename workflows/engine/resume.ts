@@ -6,6 +6,7 @@
 import { CancellationScope, workflowInfo } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import type { Received } from './batch/hand-over.ts';
 import type { ExecutionState } from './carry.ts';
 import { type ContinueAsNewState, isEarlierState } from './carry.ts';
 import { Checkpoints } from './checkpoints/checkpoints.ts';
@@ -22,7 +23,7 @@ export interface Start<Work, Memory> {
   readonly work: Work;
   readonly memory: Memory;
   /** Set after continue-as-new. The run then has the lease already. */
-  readonly carried: (ContinueAsNewState & ExecutionState) | null;
+  readonly carried: (ContinueAsNewState & ExecutionState & Received) | null;
   readonly taken: TakenOver | null;
 }
 
@@ -76,7 +77,8 @@ export function catchUp<Work, Memory>(
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
     const isFirstRun = workflowInfo().continuedFromExecutionRunId === undefined;
-    const opening = carried === null || isFirstRun || isConverted ? openingOf(run, input, work, taken) : {};
+    const isOpened = carried !== null && (!isFirstRun || carried.hasCheckpoint === true);
+    const opening = !isOpened || isConverted ? openingOf(run, input, work, taken) : {};
     run.checkpoints = new Checkpoints(run, settings, { memory, undo: undo.record }, opening);
   }
   if (migration !== null && (hasVolumes || migration.hasCalled('runSteps'))) {
@@ -84,6 +86,6 @@ export function catchUp<Work, Memory>(
     run.journal.enter('executing');
     return convertRun(run, migration, steps, undo);
   }
-  const isBehind = taken !== null || isConverted || isEarlierState(carried);
+  const isBehind = taken !== null || isConverted || isEarlierState(carried) || carried?.isBehind === true;
   return hasVolumes && isBehind ? readProgress(run, steps, undo) : null;
 }

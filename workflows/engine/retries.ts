@@ -14,6 +14,9 @@ export interface CallOptions extends ActivityOptions {
   readonly inFlightMs?: number;
 }
 
+/** The validity of a confirmation, the 15 s limit of a Kubernetes or AWS request, and time in transit. */
+export const inFlightMs = 20_000;
+
 /**
  * Shared by all activity options. The worker heartbeats for every activity, so a killed worker is noticed within
  * `heartbeatTimeout`. Cancellation waits for the activity to finish, so that a rollback never races with the change
@@ -23,8 +26,7 @@ const baseOptions = {
   // `interceptors/heartbeat-timeout.ts` replaces it with the configured timeout.
   heartbeatTimeout: minHeartbeatTimeoutMs,
   cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
-  // The validity of a confirmation, the 15 s limit of a Kubernetes or AWS request, and time in transit.
-  inFlightMs: 20_000,
+  inFlightMs,
 } as const satisfies CallOptions;
 
 /**
@@ -52,6 +54,9 @@ export const changing: ActivityOptions = {
   scheduleToCloseTimeout: '5 minutes',
   retry: { ...backoff, maximumInterval: '10 seconds' },
 };
+
+/** Writes for all members of a batch. A member whose write fails repeats it in its own workflow, with the usual retries. */
+export const changingInBatch: ActivityOptions = { ...changing, scheduleToCloseTimeout: '1 minute' };
 
 /** Waits: one activity polls and heartbeats until the caller's limit. */
 export function waiting(limitSeconds: number): ActivityOptions {
@@ -104,6 +109,7 @@ export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing
 /** A failure makes approval mandatory, so the retries must outlast a throttling burst. */
 export const { findLostRun } = proxyReads<CheckpointActivities>(withBucketRetries(reading));
 export const { saveCheckpoint } = proxyActivities<CheckpointActivities>(withBucketRetries(changing));
+export const { saveBatchCheckpoints } = proxyActivities<CheckpointActivities>(changingInBatch);
 
 /** The writes at the end of a run, which must not delay its result during a known outage. */
 export function closingActivities(isOutageKnown: boolean) {

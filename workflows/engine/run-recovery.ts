@@ -10,6 +10,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { memoLimits } from '../../contracts/recovery/search-attributes.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import { plural } from '../../lib/text.ts';
+import { awaitsHandOver, receiveHandOver, withBatchFailure } from './batch/hand-over.ts';
 import { type ContinueAsNewState, continueIfHistoryIsLong } from './carry.ts';
 import { resume, takeOver } from './checkpoints/take-over.ts';
 import { close, closeAfter } from './close.ts';
@@ -74,8 +75,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   const mayBeLost = carry === undefined && scenario.checkpointed && admitted.settings.checkpoints;
   const taken = mayBeLost ? await takeOver(scenario, admitted, run) : null;
   if (taken !== null && 'result' in taken) return taken.result;
+  const carried = awaitsHandOver(carry) ? await receiveHandOver(run, carry) : carry;
   const start =
-    resumeWork<Work, Memory>(run, carry, taken) ?? (await agreeOnPlan(scenario, { input, admitted, carry }, run));
+    resumeWork<Work, Memory>(run, carried, taken) ?? (await agreeOnPlan(scenario, { input, admitted, carry }, run));
   if ('result' in start) return start.result;
   const execution = prepareExecution(scenario, admitted, run, start);
   const { work, memory, steps, undo } = execution;
@@ -150,7 +152,7 @@ function prepareExecution<Input extends RecoveryInput, Facts, Work, Memory>(
   const { work, memory, carried, taken } = start;
   run.addition = () => scenario.report?.(work, memory, run.journal.state.startedAt) ?? {};
   run.listChecks = () => scenario.verify(work, memory, run.context(settings));
-  const steps = scenario.steps(work, memory, run.context(settings));
+  const steps = withBatchFailure(scenario.steps(work, memory, run.context(settings)), carried?.failure);
   const registered = carried?.undo ?? taken?.position.undo ?? { registered: [], committed: null };
   return { ...start, steps, undo: new UndoStack(registered, steps, run.journal) };
 }

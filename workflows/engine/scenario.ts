@@ -1,4 +1,5 @@
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
+import type { PlacedVolume } from '../../activities/kubernetes/volumes/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Initialization } from '../../contracts/ebs-timing.ts';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
@@ -106,6 +107,8 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   readonly precedesDowntime?: true;
   /** What the estimates rest on, if that may be far off: `that 1% of the data changes`. */
   readonly assumption?: string;
+  /** A parent can do the same for many recoveries at once, in the stage of that name (`batch/member.ts`). */
+  readonly batchStage?: string;
   /** Must be idempotent. Returns one line for the timeline. */
   run(): Promise<string>;
 }
@@ -184,6 +187,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * null where no application is at stake, as in a backup. Pure.
    */
   outcomeScope?(input: Input, facts: Facts, work: Work | null): OutcomeScope | null;
+  /** Lets a parent place the pods of several recoveries together. Pure. */
+  listPlacedVolumes?(work: Work): readonly PlacedVolume[];
   /** If the scenario restores only part of that scope: the namespaces and `namespace/pvc` whose data it has verified. Pure. */
   listRestored?(memory: Memory): readonly string[];
   /**
@@ -223,6 +228,7 @@ type RouteMember =
   | 'dryRun'
   | 'identify'
   | 'scopes'
+  | 'listPlacedVolumes'
   | 'memory'
   | 'steps'
   | 'verify'
@@ -244,6 +250,7 @@ export function chooseRoute<Input extends RecoveryInput, Facts, Work, Memory>(
     dryRun: async (work, context) => choose(work).dryRun?.(work, context) ?? [],
     identify: (work, ...rest) => choose(work).identify?.(work, ...rest) ?? work,
     scopes: (work) => choose(work).scopes(work),
+    listPlacedVolumes: (work) => choose(work).listPlacedVolumes?.(work) ?? [],
     memory: (work) => choose(work).memory(work),
     steps: (work, ...rest) => choose(work).steps(work, ...rest),
     verify: (work, ...rest) => choose(work).verify(work, ...rest),

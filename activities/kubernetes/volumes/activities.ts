@@ -13,6 +13,7 @@ import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } fro
 import type { ClaimActivities, ReadVolumeUsersInput, VolumeUser, VolumeUsers } from './contract.ts';
 import { detachStrayVolumes } from './detach-volumes.ts';
 import { dryRunChanges } from './dry-run.ts';
+import { placeVolumes } from './place-volumes.ts';
 import { readClaimFacts } from './read-claim-facts.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 import { getEbsVolumeId } from './volume-state.ts';
@@ -44,6 +45,10 @@ export function createClaimActivities({
 
     /** Safe to retry: reads only. */
     readVolumeUsers: async (input) => readVolumeUsers(open(input), input, pace.signal()),
+
+    /** Safe to retry: reads only. */
+    placeVolumes: async (input) =>
+      placeVolumes(open(input), input.volumes, pace.signal(), nodeCloudOf?.(input.cluster)),
 
     /** Safe to retry: reads only. */
     readClaimUse: async (input) => ({

@@ -137,6 +137,8 @@ export interface AttachmentState {
 export interface ClaimActivities {
   readClaimFacts(input: ReadClaimFactsInput): Promise<ClaimFacts>;
   readVolumeUsers(input: ReadVolumeUsersInput): Promise<VolumeUsers>;
+  /** Places the pods of all PVCs together. The answers are in the order of the input, whose first PVCs get room first. */
+  placeVolumes(input: PlaceVolumesInput): Promise<readonly VolumePlace[]>;
   readClaimUse(input: ReadinessInput): Promise<ClaimUse>;
   /** Dry-runs the plan's changes and their rollbacks on the API server. */
   dryRunChanges(input: DryRunInput): Promise<DryRunOutcome>;
@@ -155,6 +157,14 @@ export interface ClaimActivities {
   detachStrayVolumes(input: DetachStrayVolumesInput): Promise<string>;
   waitClaimBound(input: WaitBoundInput): Promise<ClaimBinding>;
   waitWorkloadReady(input: WaitReadyInput): Promise<WorkloadReadiness>;
+}
+
+/** Empty if its pods can run in the planned zone. */
+export interface VolumePlace {
+  /** The zone that the volume needs instead. */
+  readonly zone?: string;
+  /** Why its pods have no node in any zone that the volume can have. */
+  readonly reasons?: readonly string[];
 }
 
 export interface ClaimUse {
@@ -296,6 +306,15 @@ const restoreClaim = z.strictObject({
   heldPod,
 });
 
+const placedVolume = z.strictObject({
+  namespace: name,
+  claim: objectName,
+  /** The zone that its own plan has chosen. Default: that of its PV. */
+  zone: z.exactOptional(text),
+  /** It can be created in another zone. */
+  isMovable: z.boolean(),
+});
+
 export const claimInputs = {
   /** `volumeId` selects one of the PVs that a deleted PVC has left. */
   readClaimFacts: z.strictObject({
@@ -308,6 +327,7 @@ export const claimInputs = {
     storageClassName: z.exactOptional(objectName),
   }),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
+  placeVolumes: z.strictObject({ ...ofCluster, volumes: z.array(placedVolume) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),
   /** The inputs of the steps and their rollbacks. Null for steps that the plan omits. */
   dryRunChanges: z.strictObject({
@@ -369,6 +389,8 @@ export const claimInputs = {
 export type ReadClaimFactsInput = Input<typeof claimInputs.readClaimFacts>;
 export type ClaimName = Omit<ReadClaimFactsInput, 'volumeId'>;
 export type ReadVolumeUsersInput = Input<typeof claimInputs.readVolumeUsers>;
+export type PlacedVolume = Input<typeof placedVolume>;
+export type PlaceVolumesInput = Input<typeof claimInputs.placeVolumes>;
 export type DryRunInput = Input<typeof claimInputs.dryRunChanges>;
 export type RetainVolumeInput = Input<typeof retainVolume>;
 export type RestoreReclaimPolicyInput = Input<typeof claimInputs.restoreReclaimPolicy>;

@@ -213,7 +213,7 @@ function listSiblings(claim: string, consumers: readonly PlainConsumer[], pods: 
 }
 
 /** Completed pods and finished Jobs do not constrain the zone. */
-function placedPods(
+export function placedPods(
   claim: string,
   consumers: readonly PlainConsumer[],
   claims: readonly PersistentVolumeClaim[],

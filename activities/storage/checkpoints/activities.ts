@@ -9,6 +9,7 @@ import { limitConcurrency } from '../../../lib/concurrency.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Region, S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { runForEachMember } from '../../runtime/each-member.ts';
 import { identity } from '../../runtime/input-fields.ts';
 import { sha256Of } from '../reports/definitions-document.ts';
 import type {
@@ -20,12 +21,15 @@ import type {
 } from './contract.ts';
 
 export function createCheckpointActivities(dependencies: CheckpointDependencies): CheckpointActivities {
+  const saveCheckpoint: CheckpointActivities['saveCheckpoint'] = async (input) =>
+    new CheckpointFolder(dependencies, input).save(input);
   return {
     async findLostRun(place) {
       const [found = null] = await new CheckpointFolder(dependencies, place).lostRuns(place.workflowId);
       return found;
     },
-    saveCheckpoint: (input) => new CheckpointFolder(dependencies, input).save(input),
+    saveCheckpoint,
+    saveBatchCheckpoints: ({ checkpoints }) => runForEachMember(checkpoints, saveCheckpoint),
   };
 }
 

@@ -7,6 +7,7 @@ import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { definitionsKey, definitionsPrefix, newestFirst, reportKeys, s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { runForEachMember } from '../../runtime/each-member.ts';
 import type { FoundDefinitions, ReadDefinitionsInput, ReadDefinitionsResult, S3Activities } from './contract.ts';
 import {
   checkSave,
@@ -39,7 +40,7 @@ export function createS3Activities({
   getLockDays = () => 0,
   pace = activityRuntime,
 }: S3Dependencies): S3Activities {
-  return {
+  const activities: S3Activities = {
     /** Read-only. */
     readBucketProtection: ({ region, bucket }) => regions.region(region).protection(bucket, pace.signal()),
 
@@ -79,6 +80,9 @@ export function createS3Activities({
         recoveryId: input.recoveryId,
       };
     },
+
+    /** Safe to retry, like each of its saves. */
+    saveBatchDefinitions: ({ saves }) => runForEachMember(saves, activities.saveDefinitions),
 
     /**
      * Read-only. Skips and reports saves that are damaged, modified or for another PVC: an older one may be usable,
@@ -129,6 +133,7 @@ export function createS3Activities({
       return { ...saved, lockProblem: failure.message };
     },
   };
+  return activities;
 }
 
 /** Bounds the reads that anyone with write access to the bucket can cause. */

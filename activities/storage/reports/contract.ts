@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { TimedRun } from '../../../contracts/recovery/step-times.ts';
 import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
+import { maxSetsPerCall } from '../../../contracts/volume-sets.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -58,6 +59,10 @@ export interface S3Activities {
     input: Input<typeof s3Inputs.readBucketProtection>,
   ): Promise<{ readonly objectLock: boolean; readonly retentionDays?: number }>;
   saveDefinitions(input: SaveDefinitionsInput): Promise<SavedDefinitions>;
+  /** The same for each member of a batch; null where it has failed. */
+  saveBatchDefinitions(
+    input: Input<typeof s3Inputs.saveBatchDefinitions>,
+  ): Promise<readonly (SavedDefinitions | null)[]>;
   readDefinitions(input: ReadDefinitionsInput): Promise<ReadDefinitionsResult>;
   readStepTimes(input: Input<typeof s3Inputs.readStepTimes>): Promise<readonly TimedRun[]>;
   /** Also records the run's step times. */
@@ -66,14 +71,17 @@ export interface S3Activities {
 
 const ofClaim = { ...store, ...ofCluster, claim: claimName } as const;
 
+const save = z.strictObject({
+  ...ofClaim,
+  ...identity,
+  /** In apply order, one YAML document each. Indexed by PVC, so that they can be found after it is deleted. */
+  objects: z.array(definition<KubernetesDefinition>()),
+});
+
 export const s3Inputs = {
   readBucketProtection: z.strictObject(store),
-  saveDefinitions: z.strictObject({
-    ...ofClaim,
-    ...identity,
-    /** In apply order, one YAML document each. Indexed by PVC, so that they can be found after it is deleted. */
-    objects: z.array(definition<KubernetesDefinition>()),
-  }),
+  saveDefinitions: save,
+  saveBatchDefinitions: z.strictObject({ saves: z.array(save).max(maxSetsPerCall) }),
   readDefinitions: z.strictObject({
     ...ofClaim,
     /** Default: the newest definitions of the PVC, from any recovery. */

@@ -16,7 +16,7 @@ import type { Problem } from '../../../contracts/recovery/result.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { isOutageAccepted } from '../bucket-outage.ts';
 import { type Execution, runUntilResolved } from '../execute.ts';
-import { setActivitySummary } from '../journal.ts';
+import { type JournalState, setActivitySummary } from '../journal.ts';
 import { closingActivities, saveCheckpoint } from '../retries.ts';
 import type { Step } from '../scenario.ts';
 import type { UndoRecord } from '../undo-stack.ts';
@@ -50,7 +50,10 @@ interface Run extends Pick<Execution, 'gate' | 'journal'> {
 
 const checkpointStep = { id: 'checkpoint', title: 'Save the checkpoint' } as const;
 
-export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: RunSettings): CheckpointPlace {
+export function placeOf(
+  { cluster, identity }: Pick<Run, 'cluster' | 'identity'>,
+  { region, artefactBucket }: RunSettings,
+): CheckpointPlace {
   return { region, bucket: artefactBucket, cluster, workflowId: identity.workflowId };
 }
 
@@ -60,6 +63,32 @@ export function supersededFailure(): ApplicationFailure {
     'a run on another Temporal has taken over this recovery, or discarded its checkpoint',
     type,
   );
+}
+
+/** Whether a checkpoint precedes the step, or follows the last if that is null. `isOpened`: the first one has been saved. Pure. */
+export function isCheckpointDue(
+  step: Step | null,
+  { checkpoints, isBatched }: JournalState,
+  isOpened: boolean,
+): boolean {
+  if (checkpoints !== 'kept') return false;
+  if (!isOpened) return true;
+  if (step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined) return false;
+  // A successor can read the progress of these steps. Before a deletion, a member of a batch must know if it is superseded.
+  const isReadable = step === null || (step.observed !== undefined && step.effect !== 'delete');
+  return !(isBatched === true && isReadable);
+}
+
+/** The JSON of a `Position`. Pure. */
+export function serializePosition(
+  { steps, problems }: JournalState,
+  live: Pick<Position, 'memory' | 'undo'>,
+  undoing: boolean,
+): string {
+  const skipped = steps.filter(({ state }) => state === 'skipped').map(({ id }) => id);
+  const open = steps.findIndex(({ state }) => state !== 'done' && state !== 'skipped');
+  const through = open < 0 ? steps.length : open;
+  return JSON.stringify({ ...live, through, skipped, undoing, problems } satisfies Position);
 }
 
 export class Checkpoints {
@@ -91,7 +120,7 @@ export class Checkpoints {
    * checkpoints.
    */
   async before(step: Step | null): Promise<void> {
-    if (!this.#isNeeded(step) || this.#isSpared(step)) return;
+    if (!isCheckpointDue(step, this.#run.journal.state, this.opened)) return;
     setActivitySummary(checkpointStep.title);
     await this.#saveOrAsk();
     if (this.#superseded) throw supersededFailure();
@@ -100,7 +129,7 @@ export class Checkpoints {
 
   /** Call within a step. A superseded run cancels that step, because a failure would wait for an operator. */
   async during(): Promise<void> {
-    if (this.#isNeeded(null)) await this.#saveOrAsk();
+    if (this.#run.journal.state.checkpoints === 'kept') await this.#saveOrAsk();
     if (this.#superseded) throw new CancelledFailure(supersededFailure().message);
   }
 
@@ -127,22 +156,7 @@ export class Checkpoints {
   }
 
   #position(undoing: boolean): string {
-    const { steps, problems } = this.#run.journal.state;
-    const skipped = steps.filter(({ state }) => state === 'skipped').map(({ id }) => id);
-    const open = steps.findIndex(({ state }) => state !== 'done' && state !== 'skipped');
-    const through = open < 0 ? steps.length : open;
-    return JSON.stringify({ ...this.#live, through, skipped, undoing, problems } satisfies Position);
-  }
-
-  #isNeeded(step: Step | null): boolean {
-    const isHarmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;
-    return this.#run.journal.state.checkpoints === 'kept' && !(isHarmless && this.opened);
-  }
-
-  /** A member of a batch saves an activity where its successor can read the progress. Before a deletion it must know if it is superseded. */
-  #isSpared(step: Step | null): boolean {
-    const isReadable = step === null || (step.observed !== undefined && step.effect !== 'delete');
-    return this.#run.journal.state.isBatched === true && this.opened && isReadable;
+    return serializePosition(this.#run.journal.state, this.#live, undoing);
   }
 
   async #save(position: string | null, save = saveCheckpoint): Promise<void> {

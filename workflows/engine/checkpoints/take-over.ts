@@ -75,7 +75,12 @@ export function resume({ from, position }: TakenOver, steps: readonly Step[], un
 }
 
 /** A successor saves the original plan again, so that it can be taken over too. */
-export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown, taken: TakenOver | null): Opening {
+export function openingOf(
+  run: Pick<RecoveryRun, 'journal' | 'identity'>,
+  input: RecoveryInput,
+  work: unknown,
+  taken: TakenOver | null,
+): Opening {
   const { plan, outcomeScope, effectsOf = run.identity.recoveryId } = run.journal.state;
   if (taken === null) return { basis: JSON.stringify({ effectsOf, input, plan, work, outcomeScope }) };
   // Positions count the steps of this release.

@@ -15,7 +15,7 @@ import { followsTimeoutField, minHeartbeatTimeoutMs } from '../../../contracts/h
 import { flags } from '../flags.ts';
 import type { CallOptions } from '../retries.ts';
 
-interface AbandonedAttempt {
+export interface AbandonedAttempt {
   readonly activityType: string;
   /** When its last request has expired, in milliseconds since the epoch. */
   readonly expiresAt: number;
@@ -40,6 +40,11 @@ export function noteAbandonedAttempts(note: (message: string) => void): void {
 /** Call before a rollback: the next activity then waits for every abandoned attempt. */
 export function delayForAbandonedAttempts(): void {
   for (const attempt of getRunState().rekindleAbandoned ?? []) attempt.delaysNextCall = true;
+}
+
+/** For attempts of another run that acted for this one. */
+export function adoptAbandonedAttempts(attempts: readonly AbandonedAttempt[]): void {
+  getRunState().rekindleAbandoned = [...listUnexpired(), ...attempts];
 }
 
 /** Must be inside the authenticity interceptor, which unwraps results. */
@@ -86,7 +91,7 @@ function isAbandoned(error: unknown, elapsedMs: number): boolean {
   return cause instanceof CancelledFailure && cause.details.length > 0 && elapsedMs >= minHeartbeatTimeoutMs;
 }
 
-function listUnexpired(): AbandonedAttempt[] {
+export function listUnexpired(): AbandonedAttempt[] {
   return (getRunState().rekindleAbandoned ?? []).filter(({ expiresAt }) => expiresAt > Date.now());
 }
 

@@ -205,8 +205,3 @@ export function findMigration(): Migration | null {
   const { rekindleMigration: migration } = getRunState();
   return migration === undefined || migration.isLive ? null : migration;
 }
-
-/** Whether an earlier release started this run. */
-export function isMigrated(): boolean {
-  return getRunState().rekindleMigration !== undefined;
-}

@@ -8,8 +8,7 @@ import {
   selectAsOf,
 } from '../../../contracts/restore-points/as-of.ts';
 import { entryOf } from '../../../errors/codes.ts';
-import type { PlanPreview } from '../../engine/preview-plan.ts';
-import { previewWithFacts } from '../../engine/preview-plan.ts';
+import { addWarnings, previewWithFacts } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listEtcdSnapshots } from '../../shared/etcd/proxies.ts';
 import { needsSnapshot } from '../etcd-restore/decide.ts';
@@ -73,9 +72,4 @@ async function previewEtcdAsOf(
   const timed = { ...part, input: { ...part.input, snapshot: selection.chosen.label } };
   const warnings = [describeAsOf(selection, asOf), ...offerNextPoint(selection, asOf)];
   return { part: timed, foreseen: addWarnings(await previewChild(timed, context), warnings) };
-}
-
-function addWarnings(preview: PlanPreview, warnings: readonly string[]): PlanPreview {
-  if (preview.kind !== 'planned') return preview;
-  return { ...preview, plan: { ...preview.plan, warnings: [...warnings, ...preview.plan.warnings] } };
 }

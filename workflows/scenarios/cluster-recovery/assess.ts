@@ -8,16 +8,23 @@ import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
 import { previewChildAsOf } from './as-of.ts';
-import { type ChildSpec, previewChild, startOf, withInitializationRate } from './children.ts';
+import {
+  type ChildSpec,
+  maxConcurrentPreviews,
+  previewChild,
+  startOf,
+  unlistedRank,
+  withInitializationRate,
+} from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
-import { maxSingleVolumes } from './run-children.ts';
+import { placeTogether } from './placement.ts';
 
 export const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
 
-/** The maximum number of concurrent plan previews. */
-const maxConcurrentPreviews = 50;
+/** Up to this many volumes are previewed again after the approval, so that one question covers any changes. */
+const maxReassessedVolumes = 10;
 
 /** The limit of the outcome check's input. */
 const maxFailing = 500;
@@ -115,7 +122,7 @@ function findReusable(
   const lower = listParts([...below, ...approved.layers.slice(0, below.length)]);
   const parts = listParts(approved.layers.filter((one) => one.layer === layer));
   const isReusable =
-    parts.length > maxSingleVolumes &&
+    parts.length > maxReassessedVolumes &&
     parts.every(({ foreseen }) => foreseen.kind === 'planned') &&
     lower.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   return isReusable ? parts : [];
@@ -188,7 +195,7 @@ export async function previewLayer(
     const some = parts.slice(from, from + maxConcurrentPreviews);
     seen.push(...(await Promise.all(some.map(preview))));
   }
-  return seen;
+  return layer === 'data' ? placeTogether(seen, context) : seen;
 }
 
 /** The candidate child recoveries. Each one's assessment decides whether it is needed. */
@@ -272,7 +279,5 @@ async function listEvacuations({
 
 /** The namespace's priority in the inventory. Unlisted namespaces come last. */
 function rankOf(namespace: string, critical: CriticalNamespaces): number {
-  return (
-    listRecoverableNamespaces(critical).find(({ name }) => name === namespace)?.priority ?? Number.MAX_SAFE_INTEGER
-  );
+  return listRecoverableNamespaces(critical).find(({ name }) => name === namespace)?.priority ?? unlistedRank;
 }

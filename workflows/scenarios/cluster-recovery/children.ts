@@ -21,6 +21,11 @@ export type ChildSpec = { readonly rank: number } & (
   | { readonly slug: 'namespace-restore'; readonly input: namespaceContract.NamespaceRestoreInput }
 );
 
+export const maxConcurrentPreviews = 50;
+
+/** The rank of a namespace that is not critical. */
+export const unlistedRank = Number.MAX_SAFE_INTEGER;
+
 /** Passes the parent's option on to a child that creates volumes. */
 export function withInitializationRate<Child extends ChildSpec>(part: Child, { initialization }: RunSettings): Child {
   const rate = initialization?.requestedMiBps;

@@ -5,8 +5,10 @@ import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
+import { maxSetsPerCall } from '../../../contracts/volume-sets.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { type BatchRequest, requestBatch } from '../../engine/batch.ts';
+import { type MemberState, requestBatch } from '../../engine/batch/confirm-plans.ts';
 import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
@@ -14,7 +16,8 @@ import { flags } from '../../engine/flags.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import { takeOverRun } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { startOf, subjectOf } from './children.ts';
+import { type Member, RebindBatch } from '../volume-rebind/batch.ts';
+import { startOf, subjectOf, unlistedRank } from './children.ts';
 import type { Layer } from './contract.ts';
 import type { ChildOutcome, ClusterStepState, PlannedChild } from './model.ts';
 
@@ -34,14 +37,11 @@ const mostEntries = 1_000;
 
 /** The maximum number of concurrent child recoveries of one rank. */
 const maxConcurrentChildren = 20;
-/** The same for volumes, of any rank. A worker runs 400 activities at once. */
+/** No wave of volumes starts while more than this many are open. A worker runs 400 activities at once. */
 const maxConcurrentVolumes = 100;
 
-/** More volumes than this are recovered as a batch. */
-export const maxSingleVolumes = 10;
-
-/** The plans that one activity confirms. */
-const batchSize = 50;
+/** How long a wave waits for earlier ones to end. Their remaining children may all be waiting for an operator. */
+const waveDelayLimit = '2 minutes';
 
 /**
  * Stores the children's results in `memory`. A failed child does not throw. Volumes do not depend on each other, so their ranks only order
@@ -60,7 +60,7 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
   if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
-    if (parts.length > maxSingleVolumes && flags.plansChildrenInBatches.isOn()) return runBatch(layer, ordered, run);
+    if (flags.recoversVolumesTogether.isOn()) return runBatch(layer, ordered, run);
     return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
   }
   for (const rank of new Set(ordered.map(({ part }) => part.rank))) {
@@ -77,23 +77,55 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   }
 }
 
-/** Each volume advances independently. Its plan is confirmed when the first of its batch is due, so it is recent. */
-function runBatch(layer: Layer, ordered: readonly PlannedChild[], run: Run): Promise<void> {
+/** One state machine recovers the volumes in waves. The plans of a wave are confirmed when it is due, so they are recent. */
+async function runBatch(layer: Layer, ordered: readonly PlannedChild[], run: Run): Promise<void> {
   const { context } = run;
-  const batches = new Map<number, ReturnType<typeof requestBatch>>();
-  return runLimited([...ordered.entries()], maxConcurrentVolumes, async ([index, planned]) => {
-    await condition(() => !context.paused());
-    const from = index - (index % batchSize);
-    const listMembers = (): BatchRequest['members'] =>
-      ordered.slice(from, from + batchSize).map((one) => ({
+  const batch = new RebindBatch(ordered[0]?.part.input.cluster ?? '', context);
+  const running: Promise<unknown>[] = [];
+  let openCount = 0;
+  /** Null if the child runs all its steps itself. */
+  const start = (planned: PlannedChild, state: MemberState | null | undefined): Promise<Member | null> =>
+    new Promise((resolve) => {
+      let member: Member | null = null;
+      const onStart = (recoveryId: string | null): void => {
+        if (state && recoveryId)
+          member = batch.add({ workflowId: startOf(planned.part).workflowId, recoveryId }, state);
+        resolve(member);
+      };
+      openCount += 1;
+      const ended = runChild(layer, planned, run, { state, onStart }).then(() => {
+        openCount -= 1;
+        if (member !== null) batch.remove(member);
+        resolve(null);
+      });
+      running.push(ended);
+    });
+  try {
+    for (const wave of splitIntoWaves(ordered)) {
+      if (openCount > maxConcurrentVolumes) await condition(() => openCount <= maxConcurrentVolumes, waveDelayLimit);
+      await condition(() => !context.paused());
+      const requests = wave.map((one) => ({
         workflowId: startOf(one.part).workflowId,
         input: { ...inputOf(one, run), ...context.requester?.() },
       }));
-    const batch = batches.get(from) ?? requestBatch({ slug: 'volume-rebind', members: listMembers() }, context);
-    if (index === from + batchSize - 1) batches.delete(from);
-    else batches.set(from, batch);
-    await runChild(layer, planned, run, (await batch)[index - from]);
-  });
+      const states = await requestBatch({ slug: 'volume-rebind', members: requests }, context);
+      const members = await Promise.all(wave.map((planned, index) => start(planned, states[index])));
+      // Its members continue in their own workflows.
+      const noteFailure = (error: unknown): void => context.report(`The batch failed: ${failureFacts(error).message}`);
+      running.push(batch.run(members.filter((member) => member !== null)).catch(noteFailure));
+    }
+  } finally {
+    await Promise.all(running);
+  }
+}
+
+/** The PVCs of critical namespaces share no wave with the others, which would delay each of their transitions. */
+function splitIntoWaves(ordered: readonly PlannedChild[]): PlannedChild[][] {
+  return [...groupBy(ordered, ({ part }) => part.rank === unlistedRank).values()].flatMap((group) =>
+    Array.from({ length: Math.ceil(group.length / maxSetsPerCall) }, (_, index) =>
+      group.slice(index * maxSetsPerCall, (index + 1) * maxSetsPerCall),
+    ),
+  );
 }
 
 function awaitsVolumes(rank: number, { context, open }: Run): boolean {
@@ -102,7 +134,18 @@ function awaitsVolumes(rank: number, { context, open }: Run): boolean {
   return volumes === undefined || [...volumes].some(({ part }) => part.rank < rank);
 }
 
-async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: ChildRecovery['state']): Promise<void> {
+interface BatchStart {
+  readonly state?: ChildRecovery['state'];
+  /** Receives the child's recovery ID, or null if another run has its workflow ID. */
+  onStart?(recoveryId: string | null): void;
+}
+
+async function runChild(
+  layer: Layer,
+  planned: PlannedChild,
+  run: Run,
+  { state, onStart }: BatchStart = {},
+): Promise<void> {
   const { memory, context } = run;
   const { workflowType, workflowId } = startOf(planned.part);
   const before = memory.ended[workflowId];
@@ -112,7 +155,7 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: C
     // A workload may need several child recoveries before it works.
     const memo = layer === 'control-plane' && context.isStepOpen?.('nodes') ? parentRecoversNodes : parentChecksOutcome;
     const child = { workflowType, workflowId, input: inputOf(planned, run), memo, state };
-    const result = await runOrTakeOver(child, context);
+    const result = await runOrTakeOver(child, context, onStart);
     ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);
   } catch (error) {
@@ -130,13 +173,18 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: C
 }
 
 /** The same recovery may have been started separately, as by an alert. If it has changed nothing yet, this one replaces it. */
-async function runOrTakeOver(child: ChildRecovery, context: ScenarioContext): Promise<PartResult> {
+async function runOrTakeOver(
+  child: ChildRecovery,
+  context: ScenarioContext,
+  onStart: BatchStart['onStart'],
+): Promise<PartResult> {
   try {
-    return await runChildRecovery(child, context);
+    return await runChildRecovery(child, context, onStart);
   } catch (error) {
+    onStart?.(null);
     if (!isAlreadyStarted(error) || !flags.takesOverOpenChildren.isOn()) throw error;
     if (!(await takeOverRun({ workflowId: child.workflowId, by: context.workflowId }))) throw error;
-    return runChildRecovery(child, context);
+    return runChildRecovery({ ...child, state: null }, context);
   }
 }
 
@@ -170,10 +218,12 @@ function remember(workflowId: string, report: PartReport | undefined, { timeline
  * An operator's approval covers only this plan hash. If the plan has changed, the child asks again while the others
  * continue.
  */
-function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context }: Run): RecoveryInput {
+function inputOf({ part, planHash }: PlannedChild, { agreed, context }: Run): RecoveryInput {
   const { workflowId } = context;
-  const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
-  return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
+  const asked = { ...part.input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
+  // The zone was chosen for a lost volume. If the volume is back, the same input would move it.
+  const isFixed = agreed || (part.slug === 'volume-rebind' && part.input.zone !== undefined);
+  return { ...asked, ...(isFixed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
 }
 
 function summarizeResult(

@@ -1,5 +1,6 @@
 /** The volume set of a rebind: its PVC, and the others of the pod that go back with it. Pure. */
 
+import type { PlacedVolume } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { SetPvc, VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
@@ -18,6 +19,13 @@ export function planSet(work: RebindPlanData, memory: RebindStepState): VolumeSe
     pvcs: listParts(work, memory).map((part) => planPvc(withChosenSnapshot(part.work, part.memory), part.memory)),
     holds: listBatchWorkloads(work).map((hold) => ({ ...toHoldInput(hold), deletesJob: hold.deletesJob })),
   };
+}
+
+/** Any other source gets its zone from its pod. */
+export function listPlacedVolumes({ namespace, claim, source, onlyMember }: RebindPlanData): PlacedVolume[] {
+  if (source.kind === 'ebs-volume') return [{ namespace, claim, isMovable: false }];
+  if (source.kind !== 'ebs-snapshot') return [];
+  return [{ namespace, claim, zone: source.volume.zone, isMovable: !source.fresh && !onlyMember }];
 }
 
 function planPvc(work: RebindPlanData, memory: RebindStepState): SetPvc {

@@ -1,3 +1,4 @@
+import type { SaveDefinitionsInput, SavedDefinitions } from '../../../activities/storage/reports/contract.ts';
 import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../lib/text.ts';
@@ -175,17 +176,10 @@ export function saveObjects(work: RebindPlanData, memory: RebindStepState, conte
       expectedSeconds: 1,
       skippable: false,
       undo: null,
+      ...(work.companions === undefined && { batchStage: 'saved' }),
       run: async () => {
-        const { region, bucket, namespace, claim, save } = work;
-        // The saved copy of the lineage outlives the PVC, the PV and the new volume.
-        const { lineage } = withChosenSnapshot(work, memory);
-        const input = {
-          ...identityOf(work, context),
-          region,
-          bucket,
-          claim: { namespace, name: claim },
-          objects: save.map((definition) => withLineage(definition, lineage)),
-        };
+        const { namespace, claim, save } = work;
+        const input = toSaveInput(work, memory, context);
         const saved = await saveToBucket(
           context.bucketOutage,
           'keep the definitions in the workflow history',
@@ -197,8 +191,29 @@ export function saveObjects(work: RebindPlanData, memory: RebindStepState, conte
           context.bucketOutage.record(`The previous definitions of ${namespace}/${claim} are in ${location}.`);
           return `${plural(save.length, 'object')} in ${location}`;
         }
-        return `${plural(saved.objects, 'object')} in ${saved.uri}`;
+        return describeSave(saved);
       },
     },
   ];
+}
+
+export function toSaveInput(
+  work: RebindPlanData,
+  memory: RebindStepState,
+  context: ScenarioContext,
+): SaveDefinitionsInput {
+  const { region, bucket, namespace, claim, save } = work;
+  // The saved copy of the lineage outlives the PVC, the PV and the new volume.
+  const { lineage } = withChosenSnapshot(work, memory);
+  return {
+    ...identityOf(work, context),
+    region,
+    bucket,
+    claim: { namespace, name: claim },
+    objects: save.map((definition) => withLineage(definition, lineage)),
+  };
+}
+
+export function describeSave({ objects, uri }: SavedDefinitions): string {
+  return `${plural(objects, 'object')} in ${uri}`;
 }

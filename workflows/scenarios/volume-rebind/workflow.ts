@@ -29,6 +29,7 @@ import { createStepState } from './pod-batch.ts';
 import { listRestorePoints, reportDataLoss } from './report.ts';
 import { getOutcomeScope, listDatabaseScopes, listVolumeScopes } from './scopes.ts';
 import { withSecretFacts, withSecretPlan } from './secrets.ts';
+import { listPlacedVolumes } from './sets.ts';
 import {
   bindVolumes,
   createRebind,
@@ -68,6 +69,7 @@ const rebindVolume: RebindRoute<RebindPlanData> = {
     checkRestoreTests({ cluster, namespaces: [namespace], dataFrom: { [`${namespace}/${claim}`]: dataFrom } }, context),
   identify: identifyPlan,
   scopes: listVolumeScopes,
+  listPlacedVolumes,
   memory: createStepState,
   steps(plan, state, context) {
     const rebind = createRebind(plan, state, context);

@@ -3,7 +3,7 @@
 import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { formatList } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
-import { describePvcs, type VolumeMachine } from './machine.ts';
+import { describePvcs, listDetails, type VolumeMachine } from './machine.ts';
 
 /** What a scenario changes together with the volumes. */
 export interface TiedChanges {
@@ -76,15 +76,17 @@ export class VolumeEnding {
     details.push(...(await machine.revert(uncommitted)));
 
     const committed = sets.filter((set) => machine.isCommitted(set));
-    details.push(...(await machine.advance(committed, 'committed')));
+    details.push(...listDetails(await machine.advance(committed, 'committed')));
     machine.passOver(committed, 'committed');
     if (machine.listSets().some((set) => hasHolds(set) && machine.hasReached(set, 'committed')))
       await this.#finishSteps(this.afterCommit);
     details.push(
-      ...(await machine.advance(
-        committed.filter((set) => machine.hasReached(set, 'committed')),
-        'started',
-      )),
+      ...listDetails(
+        await machine.advance(
+          committed.filter((set) => machine.hasReached(set, 'committed')),
+          'started',
+        ),
+      ),
     );
     machine.throwIfFailed(sets.filter((set) => !machine.getState(set).isReverted));
     return formatList(details) || 'nothing was left to do';

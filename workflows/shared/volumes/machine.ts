@@ -81,6 +81,20 @@ export interface VolumePlan {
   readonly skipsStop?: boolean;
   /** The reconcilers that another step resumes. */
   readonly stillPaused?: readonly Reconciler[] | undefined;
+  /** In a batch, each set belongs to a recovery of its own. Its resources get that recovery's ID, and its state is in that one's memory. */
+  readonly owners?: ReadonlyMap<string, SetOwner>;
+}
+
+export interface SetOwner {
+  readonly identity: RecoveryIdentity;
+  readonly memory: VolumeStepState;
+  readonly context: Pick<ScenarioContext, 'settings'>;
+}
+
+/** One line on what a transition has done. */
+interface SetDetail {
+  readonly set: VolumeSet;
+  readonly detail: string;
 }
 
 type Activity = (input: SetsInput) => Promise<SetOutcomes>;
@@ -119,9 +133,10 @@ export class VolumeMachine {
   }
 
   getState({ id }: Pick<VolumeSet, 'id'>): SetState {
-    this.memory.volumeSets ??= {};
-    this.memory.volumeSets[id] ??= { phase: 'planned' };
-    return this.memory.volumeSets[id];
+    const memory = this.#getMemory({ id });
+    memory.volumeSets ??= {};
+    memory.volumeSets[id] ??= { phase: 'planned' };
+    return memory.volumeSets[id];
   }
 
   /** Whether the transition has anything to do for the set. */
@@ -163,8 +178,8 @@ export class VolumeMachine {
   }
 
   /** Takes the sets as far as `last`, and returns what happened. A set that fails stops there, with its `failure`. */
-  async advance(sets: readonly VolumeSet[], last: Transition): Promise<string[]> {
-    const details: string[] = [];
+  async advance(sets: readonly VolumeSet[], last: Transition): Promise<SetDetail[]> {
+    const details: SetDetail[] = [];
     for (const set of sets) delete this.getState(set).failure;
     for (const transition of this.order.slice(0, this.#rank(last) + 1)) {
       const due = sets.filter(
@@ -172,7 +187,7 @@ export class VolumeMachine {
       );
       if (due.length > 0) details.push(...(await this.#makeTransition(due, transition)));
     }
-    return details.filter((detail) => detail !== '');
+    return details.filter(({ detail }) => detail !== '');
   }
 
   /** Stops the workloads that reach the data over the network. The phase does not change. */
@@ -205,7 +220,7 @@ export class VolumeMachine {
       delete state.isCommitting;
       delete state.boundAt;
       Object.assign(state, { phase: 'planned', isReverted: true, failure: causes.get(set) });
-      for (const pvc of set.pvcs) delete this.memory.newVolumes?.[getPvcKey(pvc)];
+      for (const pvc of set.pvcs) delete this.#getMemory(set).newVolumes?.[getPvcKey(pvc)];
     }
     await this.#resumeShared([...results.keys()]);
     return [...results.values()].flatMap(({ detail }) => detail || []);
@@ -227,7 +242,9 @@ export class VolumeMachine {
    * are released, because an unknown run may belong to another Temporal service. Returns their workflow ids.
    */
   async releaseEnded(set: VolumeSet, holders: readonly RecoveryIdentity[] = []): Promise<readonly string[]> {
-    const ended = holders.length === 0 ? [] : await endedHolders({ holders, unknownIsEnded: false });
+    const members = new Set([...(this.#plan.owners?.values() ?? [])].map(({ identity }) => identity.recoveryId));
+    const others = holders.filter(({ recoveryId }) => !members.has(recoveryId));
+    const ended = others.length === 0 ? [] : await endedHolders({ holders: others, unknownIsEnded: false });
     const sets = [{ ...set, holds: set.holds.map((hold) => ({ ...hold, deletesJob: false })) }];
     for (const { recoveryId, workflowId } of ended)
       await startVolumeSets({ ...this.#identity, region: this.#plan.region, recoveryId, workflowId, sets });
@@ -242,7 +259,7 @@ export class VolumeMachine {
     throw (first.isStuck ? stuckFailure : failure)(first.code, `${names}${first.message}`, first.next);
   }
 
-  async #makeTransition(sets: readonly VolumeSet[], transition: Transition): Promise<string[]> {
+  async #makeTransition(sets: readonly VolumeSet[], transition: Transition): Promise<SetDetail[]> {
     for (const set of sets) {
       if (transition === 'bound') this.#requireStillStopped(set);
       if (transition === this.getPointOfNoReturn(set)) this.getState(set).isCommitting = true;
@@ -253,16 +270,13 @@ export class VolumeMachine {
       if (result === undefined) this.#prepareRetry(set, transition);
       else this.#enter(set, transition);
       if (transition === 'stopped') this.getState(set).isStopUnsure = result?.isStopUnsure ?? false;
-      for (const message of result?.revertedHolds ?? []) recordRevert(this.memory, message);
+      for (const message of result?.revertedHolds ?? []) recordRevert(this.#getMemory(set), message);
     }
-    const details: string[] = [];
+    const details: SetDetail[] = [];
     for (const [set, { detail, otherHolders }] of results) {
       const ended = await this.releaseEnded(set, otherHolders);
-      details.push(
-        ended.length === 0
-          ? detail
-          : `${detail}; taken over from ${ended.join(', ')}, which ended without releasing it`,
-      );
+      const takeOver = `; taken over from ${ended.join(', ')}, which ended without releasing it`;
+      details.push({ set, detail: ended.length === 0 ? detail : `${detail}${takeOver}` });
     }
     if (transition === 'started') await this.#resumeShared(sets);
     return details;
@@ -301,12 +315,13 @@ export class VolumeMachine {
     const foreign = new Set(
       isResuming ? [...this.#listShared(), ...(this.#plan.stillPaused ?? [])].map(nameReconciler) : [],
     );
-    const cold = activity === createVolumeSets ? this.planColdVolumes() : undefined;
+    const cold = activity === createVolumeSets ? this.#planColdVolumesOf(sets) : undefined;
+    const isBatch = this.#plan.owners !== undefined;
     // A later chunk gets its turn once. If no set succeeds, every chunk then waits for its full limit.
     for (let open = sets, isFirstRound = true; open.length > 0; isFirstRound = false) {
       for (let from = 0; from < open.length; from += maxSetsPerCall) {
         const chunk = open.slice(from, from + maxSetsPerCall);
-        const hasWaitingSets = isFirstRound && (results.size > 0 || from + chunk.length < open.length);
+        const hasWaitingSets = isBatch || (isFirstRound && (results.size > 0 || from + chunk.length < open.length));
         const input = {
           ...this.#identity,
           region: this.#plan.region,
@@ -320,6 +335,8 @@ export class VolumeMachine {
         });
         for (const [index, set] of chunk.entries()) this.#record(set, outcomes[index], results);
       }
+      // The batch decides who continues a set that lags.
+      if (isBatch) break;
       // No later step finishes a revert.
       open = results.size === 0 || isResuming ? open.filter((set) => this.getState(set).failure?.isUnfinished) : [];
     }
@@ -334,9 +351,23 @@ export class VolumeMachine {
     }
     delete this.getState(set).failure;
     results.set(set, outcome);
-    this.memory.newVolumes ??= {};
+    const memory = this.#getMemory(set);
+    memory.newVolumes ??= {};
     for (const [key, facts] of Object.entries(outcome.pvcs ?? {}))
-      this.memory.newVolumes[key] = { ...this.memory.newVolumes[key], ...facts };
+      memory.newVolumes[key] = { ...memory.newVolumes[key], ...facts };
+  }
+
+  #getMemory({ id }: Pick<VolumeSet, 'id'>): VolumeStepState {
+    return this.#plan.owners?.get(id)?.memory ?? this.memory;
+  }
+
+  /** A member of a batch keeps the rate that its own plan has promised. */
+  #planColdVolumesOf(sets: readonly VolumeSet[]): ReadonlyMap<string, ColdVolume> {
+    const { owners } = this.#plan;
+    if (owners === undefined) return this.planColdVolumes();
+    return new Map(
+      sets.flatMap((set) => [...planColdVolumes([set], owners.get(set.id)?.context.settings.initialization)]),
+    );
   }
 
   #toInput(set: VolumeSet, foreign: ReadonlySet<string>, cold?: ReadonlyMap<string, ColdVolume>): VolumeSet {
@@ -344,7 +375,7 @@ export class VolumeMachine {
     const withVolume = (pvc: SetPvc): SetPvc => {
       const { source } = pvc;
       if (source.kind !== 'ebs-snapshot') return pvc;
-      const { volumeId, hasFailedAttempts } = this.memory.newVolumes?.[getPvcKey(pvc)] ?? {};
+      const { volumeId, hasFailedAttempts } = this.#getMemory(set).newVolumes?.[getPvcKey(pvc)] ?? {};
       const request = { ...source.request, initializationRateMiBps: cold?.get(getPvcKey(pvc))?.rateMiBps ?? null };
       return { ...pvc, source: { ...source, request }, volumeId, hasFailedAttempts };
     };
@@ -352,11 +383,13 @@ export class VolumeMachine {
       ...hold,
       reconcilers: hold.reconcilers.filter((one) => !foreign.has(nameReconciler(one))),
     }));
-    return { ...set, firstAttempt, isStopUnsure, holds, pvcs: set.pvcs.map(withVolume) };
+    const owner = this.#plan.owners?.get(set.id)?.identity;
+    return { ...set, ...(owner && { owner }), firstAttempt, isStopUnsure, holds, pvcs: set.pvcs.map(withVolume) };
   }
 
-  /** The reconcilers that several sets pause. */
+  /** The reconcilers that several sets of one recovery pause. A reconciler itself waits for the last of several recoveries. */
   #listShared(): Reconciler[] {
+    if (this.#plan.owners !== undefined) return [];
     const all = this.listSets().flatMap((set) => [...indexReconcilers([set]).values()]);
     return [...groupBy(all, nameReconciler).values()].flatMap((same) => same.slice(1, 2));
   }
@@ -364,7 +397,7 @@ export class VolumeMachine {
   /** Each is resumed with the last of its sets. */
   async #resumeShared(ended: readonly VolumeSet[]): Promise<void> {
     const own = indexReconcilers(ended);
-    if (own.size === 0) return;
+    if (own.size === 0 || this.#plan.owners !== undefined) return;
     const open = indexReconcilers(this.listSets().filter((set) => this.findNext(set) !== undefined));
     for (const name of [...open.keys(), ...(this.#plan.stillPaused ?? []).map(nameReconciler)]) own.delete(name);
     const reconcilers = this.#listShared().filter((one) => own.has(nameReconciler(one)));
@@ -374,6 +407,10 @@ export class VolumeMachine {
   #rank(phase: SetPhase): number {
     return this.order.indexOf(phase as Transition);
   }
+}
+
+export function listDetails(details: readonly SetDetail[]): string[] {
+  return details.map(({ detail }) => detail);
 }
 
 export function hasSources({ pvcs }: VolumeSet): boolean {

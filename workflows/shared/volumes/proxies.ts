@@ -16,7 +16,7 @@ import type { StagingActivities } from '../../../activities/volume-staging/contr
 import { setLimits } from '../../../contracts/volume-sets.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
-import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
+import { changing, changingInBatch, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
 export const limits = {
@@ -52,6 +52,7 @@ export const {
   findFastRestores,
   rehearseCreateVolume: dryRunCreateVolume,
 } = proxyReads<Ec2Activities>(shortReadOptions);
+export const { placeVolumes } = proxyReads<ClaimActivities>(shortReadOptions);
 export const { listBinnedVolumes, listBinnedSnapshots } = proxyReads<RecycleBinActivities>(shortReadOptions);
 export const { readDefinitions } = proxyReads<S3Activities>(withBucketRetries(reading));
 export const { listClusterSnapshots } = proxyReads<SnapshotActivities>(reading);
@@ -59,6 +60,8 @@ export const { listClusterSnapshots } = proxyReads<SnapshotActivities>(reading);
 export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
   return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
 }
+
+export const { saveBatchDefinitions } = proxyActivities<S3Activities>(changingInBatch);
 
 export const { createVolumeSets, commitVolumeSets, startVolumeSets } = proxyActivities<VolumeSetActivities>(
   wait(setLimits.create),

@@ -11,7 +11,7 @@ import { describeHeld, describeTransition } from './describe.ts';
 import type { TiedChanges } from './ending.ts';
 import { VolumeEnding } from './ending.ts';
 import type { Transition } from './machine.ts';
-import { describePvcs, hasSources, type VolumeMachine } from './machine.ts';
+import { describePvcs, hasSources, listDetails, type VolumeMachine } from './machine.ts';
 
 export interface VolumeStepOptions extends TiedChanges {
   /** Whether the later steps can run without this set. Default: yes. */
@@ -141,6 +141,7 @@ export class VolumeSteps {
         ...(first === 'created' &&
           mergeInitializations([...machine.planColdVolumes().values()].map(describeColdVolume))),
         observed: this.#observe(() => this.#hasHappened(sets, last)),
+        ...(machine.order[0] === 'created' && { batchStage: last }),
         run: () => this.#run(transitions, last),
       },
     ];
@@ -176,7 +177,7 @@ export class VolumeSteps {
     const due = all.filter((set) => !getFailure(set) || own.includes(machine.findNext(set)));
     const details: string[] = [];
     for (let open = due; open.length > 0; open = listBlocking(open).filter((set) => getFailure(set)?.isUnfinished))
-      details.push(...(await machine.advance(open, last)));
+      details.push(...listDetails(await machine.advance(open, last)));
     const isLeft = (set: VolumeSet): boolean =>
       this.#options.leavesFailedSets === true && lastingProblems.some((code) => code === getFailure(set)?.code);
     machine.throwIfFailed(listBlocking(due).filter((set) => !isLeft(set)));
@@ -230,10 +231,10 @@ export class VolumeSteps {
     const machine = this.#machine;
     // A fresh snapshot may complete later, but a successor must ask EC2 for the same volumes.
     await this.#context.saveCheckpoint?.();
-    const details = await machine.advance(sets, machine.order[0] === 'created' ? 'stopped' : 'created');
+    const details = listDetails(await machine.advance(sets, machine.order[0] === 'created' ? 'stopped' : 'created'));
     const ready = sets.filter((set) => machine.getState(set).failure === undefined);
     if (ready.length === 0) return details;
     for (const step of repeats) await step.run();
-    return [...details, ...(await machine.advance(ready, 'started'))];
+    return [...details, ...listDetails(await machine.advance(ready, 'started'))];
   }
 }

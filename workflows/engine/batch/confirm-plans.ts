@@ -1,37 +1,43 @@
 /**
- * Confirms the plans of many child recoveries in one activity, whose reads they share. A child then starts at its first step. A child that
- * needs an operator, or whose plan has changed, plans again.
+ * Confirms the plans of many child recoveries in one activity, whose reads they share. A child then becomes a member of
+ * the batch. One that needs an operator, or whose plan has changed, plans again.
  */
 import { isCancellation, workflowInfo } from '@temporalio/workflow';
-import type { Slug } from '../../contracts/catalogue.ts';
-import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import { formats } from '../../errors/formats.ts';
-import type { ContinueAsNewState } from './carry.ts';
-import { createPlan } from './create-plan.ts';
-import { Journal, newJournal } from './journal.ts';
-import { needsApproval } from './plan-and-approve.ts';
-import { callDirectActivity } from './planner.ts';
-import { admitRecovery, findLostRun } from './retries.ts';
-import type { Scenario, ScenarioContext } from './scenario.ts';
+import type { Slug } from '../../../contracts/catalogue.ts';
+import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
+import { formats } from '../../../errors/formats.ts';
+import type { ContinueAsNewState, ExecutionState } from '../carry.ts';
+import { createPlan } from '../create-plan.ts';
+import { Journal, newJournal } from '../journal.ts';
+import { needsApproval } from '../plan-and-approve.ts';
+import { callDirectActivity } from '../planner.ts';
+import { admitRecovery, findLostRun } from '../retries.ts';
+import type { Scenario, ScenarioContext } from '../scenario.ts';
 
 export interface BatchRequest {
   readonly slug: Slug;
   readonly members: readonly { readonly workflowId: string; readonly input: RecoveryInput }[];
 }
 
-/** Each state is stored in the parent's history, of which Temporal allows 50 MiB in all and 4 MiB for the children that start together. */
-const limits = { historyBytes: 25 * 1024 ** 2, stateLength: 32_000 } as const;
+/**
+ * Each state is stored in the parent's history, compressed to about a fifth. Temporal allows 50 MiB in all, and 4 MiB for the children that
+ * start together.
+ */
+const limits = { historyBytes: 30 * 1024 ** 2, stateLength: 100_000 } as const;
+
+/** With which a parent starts a member of its batch. */
+export type MemberState = ContinueAsNewState & ExecutionState;
 
 /** The state with which each member starts; null if it must plan again. */
 export async function requestBatch(
   request: BatchRequest,
   context: ScenarioContext,
-): Promise<readonly (ContinueAsNewState | null)[]> {
+): Promise<readonly (MemberState | null)[]> {
   if (workflowInfo().historySize > limits.historyBytes) return [];
   try {
-    const { value } = await callDirectActivity<(ContinueAsNewState | null)[]>('planBatch', request, context);
+    const { value } = await callDirectActivity<(MemberState | null)[]>('planBatch', request, context);
     const { runId: parentRunId } = workflowInfo();
-    return value.map((state) => state && { ...state, parentRunId });
+    return value.map((state) => state && { ...state, parentRunId, awaitsHandOver: true });
   } catch (error) {
     if (isCancellation(error)) throw error;
     return [];
@@ -43,11 +49,8 @@ export function planBatch(
   scenario: Scenario<RecoveryInput, unknown, unknown, unknown>,
   { slug, members }: BatchRequest,
   context: ScenarioContext,
-): Promise<(ContinueAsNewState | null)[]> {
-  const confirm = async ({
-    workflowId,
-    input,
-  }: BatchRequest['members'][number]): Promise<ContinueAsNewState | null> => {
+): Promise<(MemberState | null)[]> {
+  const confirm = async ({ workflowId, input }: BatchRequest['members'][number]): Promise<MemberState | null> => {
     const admitted: Admitted<RecoveryInput> = await admitRecovery({ slug, input: { ...input } });
     const { settings } = admitted;
     const place = { region: settings.region, bucket: settings.artefactBucket, cluster: input.cluster, workflowId };
@@ -68,7 +71,7 @@ export function planBatch(
     const journal = new Journal(newJournal(Date.now()), Date.now, () => {});
     journal.adopt(plan);
     journal.note(`Reason: ${reason}`);
-    const state: ContinueAsNewState = {
+    const state: MemberState = {
       ...{ version: formats['recovery-state'].current, admitted, work, memory: scenario.memory(work), scopes: [] },
       undo: { registered: [], committed: null },
       journal: {
