@@ -22,6 +22,8 @@ interface Progressing {
   readonly isWorking?: boolean;
   /** The next poll follows at once. */
   readonly hasChanged?: boolean;
+  /** Ends the pause early. It need never resolve. Not called while many waits share their reads. */
+  waitForChange?(): Promise<void>;
 }
 
 export interface PollIntervals {
@@ -68,12 +70,14 @@ export async function poll<T>(
     if (pace.now() >= deadline)
       throw new RekindleError(wait.code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
-    const ownMs = seen.hasChanged ? eagerIntervals.firstMs : Math.max(pause, rest);
     const isCrowded = perLook > 0 && sleepingPolls >= crowd.size;
+    // The duration of a poll in a crowd is mostly its wait for shared reads, which rest by themselves.
+    const ownMs = seen.hasChanged ? eagerIntervals.firstMs : Math.max(pause, isCrowded ? 0 : rest);
     const toTickMs = isCrowded ? crowd.tickMs - ((pace.now() + ownMs) % crowd.tickMs) : 0;
     sleepingPolls += 1;
     try {
-      await pace.sleep(Math.min(ownMs + toTickMs, Math.max(0, deadline - pace.now())));
+      const slept = pace.sleep(Math.min(ownMs + toTickMs, Math.max(0, deadline - pace.now())));
+      await (seen.waitForChange && !isCrowded ? Promise.race([slept, seen.waitForChange()]) : slept);
     } finally {
       sleepingPolls -= 1;
     }

@@ -4,6 +4,7 @@ import type { Ec2Regions } from '../aws/ec2/port.ts';
 import { TerminatedInstanceCleaner } from '../kubernetes/nodes/terminated-instances.ts';
 import type { ClaimDependencies } from '../kubernetes/volumes/activities.ts';
 import { activityRuntime } from '../runtime/activity-runtime.ts';
+import { confirmAttempt } from '../runtime/attempt-fence.ts';
 import { bindSet, commitSet } from './bind.ts';
 import type { SetOutcomes, SetResult, SetsInput, VolumeSet, VolumeSetActivities } from './contract.ts';
 import { createSet } from './create.ts';
@@ -40,8 +41,11 @@ export function createVolumeSetActivities({
       cleaner: instancesOf && new TerminatedInstanceCleaner(port, instancesOf(cluster), own),
     };
   };
-  const run = (input: SetsInput, transition: Transition): Promise<SetOutcomes> =>
-    runEachSet(input, pace, (set, own) => transition(open({ ...input, ...set.owner }, own), set));
+  const run = (input: SetsInput, transition: Transition): Promise<SetOutcomes> => {
+    // Temporal's answer arrives during the first reads. The first change gets any refusal.
+    if (transition !== readSet) confirmAttempt().catch(() => {});
+    return runEachSet(input, pace, (set, own) => transition(open({ ...input, ...set.owner }, own), set));
+  };
   return {
     /** Safe to retry: reads only. */
     readVolumeSets: (input) => run(input, readSet),

@@ -37,7 +37,8 @@ if mkdir "$home" 2>/dev/null; then
   echo $! >"$home/pid"
 fi
 
-pause=0.1
+pause=0.2
+fifths=0
 waited=0
 while [ ! -e "$home/ended" ]; do
   gone=
@@ -59,7 +60,8 @@ while [ ! -e "$home/ended" ]; do
   fi
   # Not every `sleep` supports fractions of a second.
   if sleep "$pause" 2>/dev/null; then
-    case $pause in 0.1) pause=0.4 ;; 0.4) pause=1 ;; *) waited=$((waited + 1)) ;; esac
+    case $pause in 0.2) fifths=$((fifths + 1)) ;; *) fifths=$((fifths + 5)) ;; esac
+    waited=$((fifths / 5))
   else
     pause=1
   fi

@@ -25,7 +25,10 @@ export interface WatchResult {
 }
 
 export interface WatchSelection {
+  /** Empty for a cluster-scoped kind. */
   readonly namespace: string;
+  /** Default: all objects. */
+  readonly name?: string;
   readonly resourceVersion: string;
   /** At most 10. */
   readonly seconds: number;

@@ -373,11 +373,12 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
   }
 
   async function watch(kind: Kind, selection: WatchSelection, signal?: AbortSignal) {
-    const { namespace, resourceVersion, seconds, until } = selection;
+    const { namespace, name, resourceVersion, seconds, until } = selection;
     const about: KubernetesCall = { cluster, method: 'WATCH', target: kind.plural };
     const query = new URLSearchParams({ watch: '1', resourceVersion, timeoutSeconds: String(seconds) });
+    if (name !== undefined) query.set('fieldSelector', `metadata.name=${name}`);
     try {
-      const { status, text } = await exchange('GET', `${collectionPath(kind, namespace)}?${query}`, {
+      const { status, text } = await exchange('GET', `${collectionPath(kind, namespace || undefined)}?${query}`, {
         ...(signal && { signal }),
         ...(until !== undefined && {
           enough: (seen: string) => parseWatchEvents(wholeLines(seen)).events.includes(until),

@@ -27,10 +27,11 @@ export async function dryRunChanges(
   const changes = [...clusterChanges(input), ...(await holdChanges(port, input, signal))];
   const refused: DryRunOutcome['refused'][number][] = [];
   const unanswered: string[] = [];
-  for (const { change, undo } of changes) {
+  const problems = await Promise.all(changes.map(({ change }) => dryRunChange(port, change, signal)));
+  for (const [index, { change, undo }] of changes.entries()) {
     const detail = `${change.verb} ${targetOf(change)}${undo ? ' (for the rollback)' : ''}`;
-    const problem = await dryRunChange(port, change, signal);
-    if (problem === null) continue;
+    const problem = problems[index];
+    if (!problem) continue;
     // Strip the request prefix, which repeats the change.
     const message = problem.message.slice(problem.message.indexOf(': ') + 1, longestMessage).trim();
     if (/does not support dry run/.test(message)) unanswered.push(`${detail}: ${message}`);

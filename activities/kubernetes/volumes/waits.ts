@@ -5,8 +5,9 @@ import { plural } from '../../../lib/text.ts';
 import type { Ec2Region } from '../../aws/ec2/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { getWaitDeadline } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
+import { DeletionWatch } from '../api/deletion-watch.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
 import { controllerOf, hasPodFinished } from '../api/objects.ts';
@@ -32,6 +33,8 @@ import type {
 } from './contract.ts';
 import { sourceOf } from './volume-state.ts';
 
+const controllerReactionMs = 100;
+
 /**
  * Waits until the controllers have observed the stop, no pod uses the PVC, and its volume is detached or deleted.
  * Returns a summary.
@@ -45,12 +48,15 @@ export async function waitWorkloadQuiet(
 ): Promise<string> {
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
   const withNotes = (status: string) => `${status}${cleaner?.notes ?? ''}`;
-  return poll(pace, limitSeconds, 'workload-stop', async () => {
+  const began = pace.now();
+  const deletions = new DeletionWatch(port);
+  const look = async (): Promise<PollResult<string>> => {
     const notes = cleaner?.notes;
     // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
       const missing = await explainNotStopped(port, workload, pace.signal());
-      if (missing !== null) return { missing };
+      // A controller observes a change within milliseconds.
+      if (missing !== null) return { missing, hasChanged: pace.now() - began < controllerReactionMs };
     }
     const all = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
     const member = all.find(({ metadata }) => metadata.name === heldPod?.name);
@@ -71,7 +77,8 @@ export async function waitWorkloadQuiet(
     const pods = all.filter(
       isClient ?? ((pod) => pod !== member && podUsesClaim(pod.spec, claim) && !hasPodFinished(pod)),
     );
-    if (pods.length > 0) {
+    const [firstPod] = pods;
+    if (firstPod !== undefined) {
       for (const pod of pods) await cleaner?.releasePod(pod);
       return {
         missing: withNotes(
@@ -79,18 +86,22 @@ export async function waitWorkloadQuiet(
         ),
         hasChanged: cleaner?.notes !== notes,
         isWorking: pods.some((pod) => isInGracePeriod(pod, pace.now()) || isRunningJob(pod)),
+        waitForChange: () => deletions.waitFor(kinds.pod, firstPod),
       };
     }
     const attachments = volumeName === null ? [] : await listAttachments(port, volumeName, pace.signal());
     const { awaited, notes: released } = await releaseStuckAttachments({ port, ec2, pace }, attachments);
-    if (awaited.length > 0) {
+    const [firstAttachment] = awaited;
+    if (firstAttachment !== undefined) {
       const nodes = awaited.map(({ spec }) => spec.nodeName).join(', ');
       await releaseAttachments(port, awaited, pace.signal(), cleaner);
       const missing = withNotes(`the volume is still attached to ${nodes}${describeDetachError(awaited)}`);
-      return { missing, hasChanged: cleaner?.notes !== notes };
+      const waitForChange = (): Promise<void> => deletions.waitFor(kinds.attachment, firstAttachment);
+      return { missing, hasChanged: cleaner?.notes !== notes, waitForChange };
     }
     return { done: withNotes(`no pod uses the PVC, and ${released.join('; ') || 'its volume is detached'}`) };
-  });
+  };
+  return poll(pace, limitSeconds, 'workload-stop', look).finally(() => deletions.close());
 }
 
 function isInGracePeriod({ metadata }: Pod, now: number): boolean {

@@ -2,6 +2,7 @@
 
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { limitConcurrency } from '../../../lib/concurrency.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
 import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -19,6 +20,13 @@ const kedaLimitMs = 10_000;
 /** A sync that takes longer is probably stuck. If it does revert a stop, the check before each later step finds that. */
 const syncLimitMs = 20_000;
 const gitOpsKinds: readonly string[] = ['Application', 'Kustomization', 'HelmRelease'];
+
+/** A hundred recoveries may pause one Application. Their compare-and-set writes would otherwise mostly conflict. */
+const inTurn = limitConcurrency(1);
+
+function changeInTurn<T>({ cluster }: KubernetesPort, reconciler: Reconciler, change: () => Promise<T>): Promise<T> {
+  return inTurn(`${cluster} ${describeObject(reconciler)}`, change);
+}
 
 /** Returns the reconcilers that exist. @throws RekindleError `hold-reverted` if a pause is reverted every time */
 export async function pauseReconcilers(
@@ -38,7 +46,8 @@ export async function pauseReconcilers(
         deadline,
         pace,
       );
-      if ((await holdObject(port, reconciler, { recoveryId, workflowId }, pace)) === null) continue;
+      const hold = (): Promise<unknown> => holdObject(port, reconciler, { recoveryId, workflowId }, pace);
+      if ((await changeInTurn(port, reconciler, hold)) === null) continue;
       paused.push(describeObject(reconciler));
       if (reconciler.kind !== 'ScaledObject') continue;
       const syncLeftMs = deadline - pace.now();
@@ -98,7 +107,9 @@ export async function resumeReconcilers(
   const states: string[] = [];
   const holders: RecoveryIdentity[] = [];
   for (const reconciler of reconcilers.toReversed()) {
-    const { state, stillHeldBy } = await releaseObject(port, reconciler, recoveryId, pace);
+    const { state, stillHeldBy } = await changeInTurn(port, reconciler, () =>
+      releaseObject(port, reconciler, recoveryId, pace),
+    );
     states.push(`${describeObject(reconciler)} ${state}`);
     holders.push(...stillHeldBy);
   }

@@ -9,6 +9,7 @@ import { limitConcurrency } from '../../../lib/concurrency.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import type { S3Region, S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { confirmAttempt } from '../../runtime/attempt-fence.ts';
 import { runForEachMember } from '../../runtime/each-member.ts';
 import { identity } from '../../runtime/input-fields.ts';
 import { sha256Of } from '../reports/definitions-document.ts';
@@ -108,10 +109,13 @@ export class CheckpointFolder {
     discards,
   }: SaveCheckpointInput): Promise<'saved' | 'superseded'> {
     const key = this.#latestKey(workflowId);
-    const before = await this.#readSuperseded(key, discards);
+    // The plan has a key of its own, so even a superseded run may write it. Either way, the fence is confirmed during the read.
+    const [before] = await Promise.all([
+      this.#readSuperseded(key, discards),
+      basis === undefined ? confirmAttempt() : this.#put(this.#planKey(recoveryId), basis),
+    ]);
     if (before.includes(recoveryId)) return 'superseded';
     const superseded = [...new Set(before.concat(supersedes ?? []))].slice(-maxSuperseded);
-    if (basis !== undefined) await this.#put(this.#planKey(recoveryId), basis);
     const savedAt = new Date(this.#pace.now()).toISOString();
     await this.#put(key, {
       version: formats.checkpoint.current,

@@ -34,7 +34,7 @@ export interface CheckpointActivities {
   /** Read-only. Null if there is nothing to take over. */
   findLostRun(place: CheckpointPlace): Promise<FoundCheckpoint | null>;
   /**
-   * Writes nothing for a run that was superseded. Safe to retry: the same position goes to the same key.
+   * Writes no checkpoint for a run that was superseded. Safe to retry: the same position goes to the same key.
    * @throws RekindleError `checkpoint-unusable`, `format-unsupported` when the stored checkpoint cannot be read
    */
   saveCheckpoint(input: SaveCheckpointInput): Promise<'saved' | 'superseded'>;

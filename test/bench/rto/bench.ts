@@ -14,9 +14,11 @@ import { isReadyPod } from '../../../sandbox/seed/wait-for-workload.ts';
 import { temporarySandbox } from '../../../sandbox/temporary-sandbox.ts';
 import * as etcdBackup from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import { answerEverything } from '../../worlds/answering.ts';
+import { auditSince, isOurs, timeOf } from '../../worlds/audit-log.ts';
 import { startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { awaitsApproval, progressAtRest, resultOf, type StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
 import { type BenchGround, openBenchGround, withDefaultHeartbeats } from '../bench-ground.ts';
+import { peakResidentBytes } from '../etcd-restore/memory.ts';
 import { renderProcessorTime, watchProcessorTime } from '../processor-time.ts';
 import { renderHeading, renderTable } from '../sections.ts';
 import { renderProfile, timeProfile } from '../time-profile.ts';
@@ -171,17 +173,27 @@ async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
   );
   await printProfiles(bench, approvedAt, availableAt);
   const calls = await access.front.journal({ userAgent: 'rekindle', after });
-  const throttled = groupBy(
-    calls.filter(({ faults }) => faults.includes('throttle')),
-    ({ action }) => action,
+  const throttled = calls.filter(({ faults }) => faults.includes('throttle'));
+  const requests = auditSince(access.context, 'prod', approvedAt).filter(
+    (one) => isOurs(one) && timeOf(one) < availableAt,
   );
   console.log(
     `  CPU: ${renderProcessorTime(used)}; further questions: ${(await operator.stop()).join(', ') || 'none'}`,
   );
+  console.log(`  AWS calls: ${countBy(calls, ({ action }) => action)}; throttled: ${throttled.length}`);
+  console.log(`  Kubernetes requests: ${countBy(requests, ({ verb, objectRef }) => `${verb} ${objectRef?.resource}`)}`);
+  const { historyLength, historySize = 0 } = await handle.describe();
+  const peakMiB = peakResidentBytes(bench.worker().pid) / 1024 ** 2;
   console.log(
-    `  AWS calls: ${calls.length}; throttled: ${[...throttled].map(([action, { length }]) => `${action} ${length}`).join(', ') || 'none'}`,
+    `  History: ${historyLength} events, ${(historySize / 1024 ** 2).toFixed(1)} MiB; worker peak: ${peakMiB.toFixed(0)} MiB`,
   );
   return { floor, available, verification, planning: (approvedAt - startedAt) / 1000 };
+}
+
+/** `30 (get pods 20, list pods 10)` */
+function countBy<T>(all: readonly T[], getName: (one: T) => string): string {
+  const groups = [...groupBy(all, getName)].sort(([, one], [, other]) => other.length - one.length).slice(0, 16);
+  return `${all.length} (${groups.map(([name, { length }]) => `${name} ${length}`).join(', ')})`;
 }
 
 /** Where the time went in the last run of each workflow type. */
