@@ -3,7 +3,6 @@ import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cluster-recovery/contract.ts';
-import { maxSingleVolumes } from '../../workflows/scenarios/cluster-recovery/run-children.ts';
 import { recoveredProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import { inputOf, lightWorld, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
@@ -63,22 +62,23 @@ function situation({
   };
 }
 
-/** Enough lost volumes for a batch. `isChildStruck`: the worker dies in one of their recoveries. */
-function batchSituation(isChildStruck: boolean): Situation {
+/** `isChildStruck`: the worker dies in a member's own workflow. Release 0.4.0 needs 11 volumes for a batch. */
+function batchSituation({ isChildStruck = false, cancelledIn = undefined } = {}): Situation {
   return {
     workflowId: situation().workflowId,
+    cancelledIn,
     ...(isChildStruck && { struckWorkflowId: (name) => `volume-rebind/prod/${name}/*` }),
-    async prepare({ sandbox, access, temporal }, namespace) {
-      const worlds = (await deployLightWorkloads(access, namespace, maxSingleVolumes + 1)).map(worldOfLight);
+    async prepare({ sandbox, access, temporal }, namespace, options) {
+      const worlds = (await deployLightWorkloads(access, namespace, options?.isUpgraded ? 11 : 3)).map(worldOfLight);
       for (const world of worlds) await lose(sandbox, world);
       const findProblems = async (world) => {
         const { raw } = await temporal.client.workflow.getHandle(workflowIdOf(world)).describe();
-        return recoveredProblems(access, world, raw.workflowExecutionInfo?.firstRunId ?? '');
+        return (cancelledIn ? undoneProblems : recoveredProblems)(access, world, raw.workflowExecutionInfo.firstRunId);
       };
       return {
         input: { cluster: 'prod', approval: 'automatic', layers: ['data'], namespaces: [namespace] },
         problems: async (result) =>
-          result.status === 'recovered'
+          result.status === (cancelledIn ? 'cancelled' : 'recovered')
             ? (await Promise.all(worlds.map(findProblems))).flat()
             : [`the run ended ${JSON.stringify(result)}`],
         remove: () => removeNamespace(access, namespace),
@@ -87,11 +87,12 @@ function batchSituation(isChildStruck: boolean): Situation {
   };
 }
 
-const inBatch = [{ situation: 'batch-child', points: ['effect'] }] as const;
+const inBatch = [{ situation: 'batch' }] as const;
 
 const situations = {
-  batch: batchSituation(false),
-  'batch-child': batchSituation(true),
+  batch: batchSituation(),
+  'batch-child': batchSituation({ isChildStruck: true }),
+  'batch-cancelled': batchSituation({ cancelledIn: 'bindVolumeSets' }),
   'volume-deleted': situation(),
   'open-run': situation({ isOpen: true }),
   'each-layer': situation({ approveEach: true }),
@@ -107,9 +108,15 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findImpairedZones: [{ situation: 'volume-deleted' }],
     planRecovery: [{ situation: 'volume-deleted' }],
     planBatch: [{ situation: 'batch', points: ['effect'] }],
+    placeVolumes: [{ situation: 'batch', points: ['effect'] }],
+    saveBatchCheckpoints: inBatch,
+    saveBatchDefinitions: inBatch,
+    createVolumeSets: inBatch,
     stopVolumeSets: inBatch,
-    bindVolumeSets: inBatch,
-    waitWorkloadReady: inBatch,
+    bindVolumeSets: [...inBatch, { situation: 'batch-cancelled', points: ['effect'] }],
+    commitVolumeSets: inBatch,
+    startVolumeSets: inBatch,
+    waitWorkloadReady: [{ situation: 'batch-child', points: ['effect'] }],
     listOpenRuns: [{ situation: 'open-run', points: ['effect'] }],
     takeOverRun: [{ situation: 'open-run' }],
     previewLayer: [{ situation: 'each-layer' }],

@@ -90,9 +90,10 @@ const since030: Points = {
   'zone-evacuation': { 'two-volumes': ['holdZoneVolumes', 'createVolumeFromSnapshot'] },
 };
 
-/** Its runs replay without a migration. */
+/** Its runs replay without a migration, except for cluster recoveries. */
 const release040 = '1729865c';
 const in040: Points = {
+  'cluster-recovery': { batch: [approval, 'bindVolumeSets'] },
   'volume-rebind': { 'with-database': [approval, 'bindVolumeSets'], 'cancelled-late': ['bindVolumeSets'] },
   'namespace-restore': { 'two-volumes': ['bindVolumeSets', 'applyObjects'] },
   'node-replacement': { 'node-dead': [approval, 'fenceNodes'], 'node-drained': ['drainNodes'] },
@@ -156,6 +157,7 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
   const workflowId = situation.workflowId(name);
   const isMigrated =
     migratedReleases.includes(upgrade.release) ||
+    matrix.slug === 'cluster-recovery' ||
     (upgrade.release !== release040 && getHistoryMarker(matrix.workflowType) !== 'history-version-3');
   const struck = matrix.slug === 'cluster-recovery' && activity !== approval ? 'volume-rebind/*' : workflowId;
   const startWorker = (diesIn: string, from = repository): Promise<WorkerProcess> => {

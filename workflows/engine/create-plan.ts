@@ -72,7 +72,9 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   const leased = scenario.actsOn?.(admitted.input) ?? admitted.input.cluster;
   const openRuns =
     namesOpenRuns && findDirectRuntime() ? findOpenRuns(leased, context.workflowId).catch(() => []) : null;
-  const earlierRuns = findDirectRuntime() && flags.planHasCurrentFields.isOn() ? findEarlierRuns(admitted) : undefined;
+  // The times of single runs say little about a member of a batch.
+  const isEstimated = findDirectRuntime() && flags.planHasCurrentFields.isOn() && !context.isConfirmation;
+  const earlierRuns = isEstimated ? findEarlierRuns(admitted) : undefined;
   let facts: Facts;
   try {
     facts = await scenario.assess(admitted, context, approved, fromHosts);

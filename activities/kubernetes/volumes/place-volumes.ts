@@ -95,7 +95,7 @@ async function listRequests(
   return requests;
 }
 
-/** Those that can stay in the zone of their PV get its room first. */
+/** Those that cannot move get room first, and then those that can stay in the zone of their PV. */
 async function placeAll(
   requests: readonly Request[],
   cluster: Occupants,
@@ -113,12 +113,10 @@ async function placeAll(
     if (!('reasons' in found)) places.set(request.volume, found.zone === request.zone ? {} : { zone: found.zone });
     else if (found.doubt === undefined) places.set(request.volume, { reasons: found.reasons });
   };
-  for (const request of requests) {
+  for (const request of requests.toSorted((one, other) => Number(canMove(one)) - Number(canMove(other)))) {
     await pause();
-    // The other PVCs of its pod would stay behind.
-    const isMovable = request.volume.isMovable && request.pods.every(({ pvcs = [] }) => pvcs.length === 1);
-    if (!isMovable || !request.isMoved) place(request, request);
-    if (isMovable && (request.isMoved || places.get(request.volume)?.reasons)) moving.push(request);
+    if (!canMove(request) || !request.isMoved) place(request, request);
+    if (canMove(request) && (request.isMoved || places.get(request.volume)?.reasons)) moving.push(request);
   }
   const owners = groupBy(requests, ({ owner }) => owner);
   for (const request of moving) {
@@ -128,4 +126,9 @@ async function placeAll(
     place(request, { ...request, zone: undefined, preferredZones: hasPeers ? [] : [request.zone] });
   }
   return places;
+}
+
+/** Any other PVC of its pod would stay behind. */
+function canMove({ volume, pods }: Request): boolean {
+  return volume.isMovable && pods.every(({ pvcs = [] }) => pvcs.length === 1);
 }

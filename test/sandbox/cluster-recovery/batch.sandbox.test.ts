@@ -1,12 +1,19 @@
-/** More lost volumes than `cluster-recovery` plans one by one. */
+/** Several lost volumes in one state machine. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { approveUpdate, cancelUpdate, decideUpdate, reportQuery } from '../../../contracts/recovery/messages.ts';
+import {
+  approveUpdate,
+  cancelUpdate,
+  decideUpdate,
+  pauseUpdate,
+  progressQuery,
+  reportQuery,
+  resumeUpdate,
+} from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
-import { maxSingleVolumes } from '../../../workflows/scenarios/cluster-recovery/run-children.ts';
 import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
 import { lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';
 import {
@@ -20,7 +27,9 @@ import {
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
-const namespaces = ['batch', 'batch-cancelled'].map((name) => `${name}-${process.pid}`);
+const namespaces = ['batch', 'batch-cancelled', 'batch-steered', 'batch-terminated'].map(
+  (name) => `${name}-${process.pid}`,
+);
 let ground: RecoveryGround;
 let access: ClusterAccess;
 
@@ -34,8 +43,8 @@ afterAll(async () => {
   for (const namespace of namespaces) await removeNamespace(access, namespace);
 });
 
-async function loseVolumes(namespace) {
-  const apps = await deployLightWorkloads(access, namespace, maxSingleVolumes + 1);
+async function loseVolumes(namespace, count = 4) {
+  const apps = await deployLightWorkloads(access, namespace, count);
   const worlds = apps.map((app) => ({ ...app, ...worldOfLight(app) }));
   for (const world of worlds) await lose(sandbox, world);
   return worlds;
@@ -50,8 +59,33 @@ const getRecoveryId = async (world) => (await getChild(world).describe()).raw.wo
 const approve = (handle, { hash }) =>
   handle.executeUpdate(approveUpdate, { args: [{ actor: 'sam', planHash: hash, decision: 'approve' }] });
 
+async function listActivities(handle) {
+  const { events } = await handle.fetchHistory();
+  return events.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType.name ?? []);
+}
+
+/** A pod with a finalizer keeps its set in the transition to `stopped`. */
+async function holdPods(worlds, isHeld) {
+  const { items } = await access.api.list(resources.pods);
+  for (const { namespace, name, labels, finalizers = [] } of items.map(({ metadata }) => metadata)) {
+    if (!worlds.some((world) => world.namespace === namespace && world.name === labels?.app)) continue;
+    if (isHeld || finalizers.length > 0)
+      await access.api.patch(
+        resources.pods,
+        { namespace, name },
+        { metadata: { finalizers: isHeld ? ['example.com/hold'] : null } },
+      );
+  }
+}
+
+async function waitUntilScaledDown(worlds) {
+  const getReplicas = async ({ namespace, name }) =>
+    (await access.api.get(resources.deployments, { namespace, name })).spec.replicas;
+  await expect.poll(() => Promise.all(worlds.map(getReplicas)), { timeout: 120_000 }).toEqual(worlds.map(() => 0));
+}
+
 it('one approval covers the batch, and a volume that is stuck or has changed holds up no other', async () => {
-  const worlds = await loseVolumes(namespaces[0]);
+  const worlds = await loseVolumes(namespaces[0], 11);
   const [stuck, changed, ...others] = worlds;
   await access.front.failNextVolumesOf(stuck.snapshotId, 3);
   const handle = await start(namespaces[0], 'required');
@@ -75,10 +109,10 @@ it('one approval covers the batch, and a volume that is stuck or has changed hol
       .toBe(true);
     expect(await resultOf(getChild(world))).toMatchObject({ status: 'recovered' });
   }
-  const { events } = await getChild(others[0]).fetchHistory();
-  const activities = events.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType.name ?? []);
-  expect(activities.filter((name) => /VolumeSets|^plan|Scopes/.test(name))).toEqual(
-    ['create', 'stop', 'bind', 'commit', 'start'].map((verb) => `${verb}VolumeSets`),
+  const isOfMachine = (name) => /VolumeSets|^plan|Scopes|Definitions/.test(name);
+  expect((await listActivities(getChild(others[0]))).filter(isOfMachine)).toEqual([]);
+  expect(await listActivities(handle)).toEqual(
+    expect.arrayContaining(['create', 'stop', 'bind', 'commit', 'start'].map((verb) => `${verb}VolumeSets`)),
   );
   const report = await getChild(others[0]).query(reportQuery);
   expect(report).toMatchObject({ requestedBy: 'jo', parentWorkflowId: handle.workflowId });
@@ -128,4 +162,56 @@ it('a cancel rolls back each volume that has not passed its point of no return',
   expect(rolledBack.length).toBeGreaterThan(0);
   for (const world of rolledBack) expect(await undoneProblems(access, world, await getRecoveryId(world))).toEqual([]);
   expect(await isStopped()).toBe(false);
+});
+
+it('the ID of a PVC cancels or pauses only its recovery, and a pod that does not stop holds up no other', async () => {
+  const worlds = await loseVolumes(namespaces[2]);
+  const [cancelled, paused, slow, other] = worlds;
+  await holdPods(worlds, true);
+  const handle = await start(namespaces[2], 'automatic');
+  await waitUntilScaledDown(worlds);
+  expect(await getChild(other).query(progressQuery)).toMatchObject({
+    phase: 'executing',
+    plan: { scenario: 'volume-rebind' },
+  });
+  await getChild(cancelled).executeUpdate(cancelUpdate, { args: [{ actor: 'sam' }] });
+  await getChild(paused).executeUpdate(pauseUpdate, { args: [{ actor: 'sam' }] });
+  const countRequests = async () =>
+    (await handle.fetchHistory()).events.filter(
+      (one) => one.workflowExecutionSignaledEventAttributes?.signalName === 'leave-batch',
+    ).length;
+  await expect.poll(countRequests).toBeGreaterThanOrEqual(2);
+  await holdPods([cancelled, paused, other], false);
+
+  expect(await resultOf(getChild(other))).toMatchObject({ status: 'recovered' });
+  expect(await resultOf(getChild(cancelled))).toMatchObject({
+    status: 'cancelled',
+    reason: 'cancelled by sam',
+    left: [],
+  });
+  expect(await undoneProblems(access, cancelled, await getRecoveryId(cancelled))).toEqual([]);
+  const { steps } = await progressAtRest(getChild(paused), 'the pause', ({ standstill }) => standstill === 'paused');
+  expect(steps.find(({ id }) => id === 'swap-volume-object').state).toBe('pending');
+  await progressUntil(getChild(slow), 'its own wait', ({ steps: own }) =>
+    own.some(({ id, state }) => id.startsWith('hold-') && state === 'running'),
+  );
+
+  await holdPods([slow], false);
+  await getChild(paused).executeUpdate(resumeUpdate, { args: [{ actor: 'sam' }] });
+  expect(await resultOf(handle)).toMatchObject({ status: 'partial' });
+  for (const world of [paused, slow, other])
+    expect(await recoveredProblems(access, world, await getRecoveryId(world))).toEqual([]);
+});
+
+it('the members of a terminated batch read their progress from the cluster, and roll back', async () => {
+  const worlds = await loseVolumes(namespaces[3], 2);
+  await holdPods(worlds, true);
+  const handle = await start(namespaces[3], 'automatic');
+  await waitUntilScaledDown(worlds);
+  await handle.terminate();
+  await holdPods(worlds, false);
+  for (const world of worlds) {
+    expect(await resultOf(getChild(world))).toMatchObject({ status: 'cancelled', left: [] });
+    expect(await undoneProblems(access, world, await getRecoveryId(world))).toEqual([]);
+  }
 });

@@ -45,6 +45,7 @@ const activities = {
   listBinnedVolumes: async () => ({ volumes: [] }),
   listBinnedSnapshots: async () => ({ snapshots: [] }),
   rehearseCreateVolume: async () => ({ outcome: 'accepted' }),
+  placeVolumes: async ({ volumes }) => volumes.map(() => ({})),
   dryRunChanges: async () => ({ asked: 1, refused: [], unanswered: [] }),
 };
 

@@ -5,10 +5,7 @@ import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
-import { maxSetsPerCall } from '../../../contracts/volume-sets.ts';
-import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { type MemberState, requestBatch } from '../../engine/batch/confirm-plans.ts';
 import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
@@ -16,10 +13,10 @@ import { flags } from '../../engine/flags.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import { takeOverRun } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { type Member, RebindBatch } from '../volume-rebind/batch.ts';
-import { startOf, subjectOf, unlistedRank } from './children.ts';
+import { startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
 import type { ChildOutcome, ClusterStepState, PlannedChild } from './model.ts';
+import { type BatchStart, maxOpenVolumes, runBatch } from './run-batch.ts';
 
 /** The approved children of each layer that have not ended. A layer has no entry until it starts them. */
 export type OpenChildren = Map<Layer, Set<PlannedChild>>;
@@ -37,11 +34,6 @@ const mostEntries = 1_000;
 
 /** The maximum number of concurrent child recoveries of one rank. */
 const maxConcurrentChildren = 20;
-/** No wave of volumes starts while more than this many are open. A worker runs 400 activities at once. */
-const maxConcurrentVolumes = 100;
-
-/** How long a wave waits for earlier ones to end. Their remaining children may all be waiting for an operator. */
-const waveDelayLimit = '2 minutes';
 
 /**
  * Stores the children's results in `memory`. A failed child does not throw. Volumes do not depend on each other, so their ranks only order
@@ -60,8 +52,10 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
   if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
-    if (flags.recoversVolumesTogether.isOn()) return runBatch(layer, ordered, run);
-    return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
+    const start = (planned: PlannedChild, inBatch?: BatchStart): Promise<void> =>
+      runChild(layer, planned, run, inBatch);
+    if (!flags.recoversVolumesTogether.isOn()) return runLimited(ordered, maxOpenVolumes, start);
+    return runBatch(ordered, { context, start, getInput: (planned) => inputOf(planned, run) });
   }
   for (const rank of new Set(ordered.map(({ part }) => part.rank))) {
     if (layer === 'applications' && awaitsVolumes(rank, run)) {
@@ -77,67 +71,10 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   }
 }
 
-/** One state machine recovers the volumes in waves. The plans of a wave are confirmed when it is due, so they are recent. */
-async function runBatch(layer: Layer, ordered: readonly PlannedChild[], run: Run): Promise<void> {
-  const { context } = run;
-  const batch = new RebindBatch(ordered[0]?.part.input.cluster ?? '', context);
-  const running: Promise<unknown>[] = [];
-  let openCount = 0;
-  /** Null if the child runs all its steps itself. */
-  const start = (planned: PlannedChild, state: MemberState | null | undefined): Promise<Member | null> =>
-    new Promise((resolve) => {
-      let member: Member | null = null;
-      const onStart = (recoveryId: string | null): void => {
-        if (state && recoveryId)
-          member = batch.add({ workflowId: startOf(planned.part).workflowId, recoveryId }, state);
-        resolve(member);
-      };
-      openCount += 1;
-      const ended = runChild(layer, planned, run, { state, onStart }).then(() => {
-        openCount -= 1;
-        if (member !== null) batch.remove(member);
-        resolve(null);
-      });
-      running.push(ended);
-    });
-  try {
-    for (const wave of splitIntoWaves(ordered)) {
-      if (openCount > maxConcurrentVolumes) await condition(() => openCount <= maxConcurrentVolumes, waveDelayLimit);
-      await condition(() => !context.paused());
-      const requests = wave.map((one) => ({
-        workflowId: startOf(one.part).workflowId,
-        input: { ...inputOf(one, run), ...context.requester?.() },
-      }));
-      const states = await requestBatch({ slug: 'volume-rebind', members: requests }, context);
-      const members = await Promise.all(wave.map((planned, index) => start(planned, states[index])));
-      // Its members continue in their own workflows.
-      const noteFailure = (error: unknown): void => context.report(`The batch failed: ${failureFacts(error).message}`);
-      running.push(batch.run(members.filter((member) => member !== null)).catch(noteFailure));
-    }
-  } finally {
-    await Promise.all(running);
-  }
-}
-
-/** The PVCs of critical namespaces share no wave with the others, which would delay each of their transitions. */
-function splitIntoWaves(ordered: readonly PlannedChild[]): PlannedChild[][] {
-  return [...groupBy(ordered, ({ part }) => part.rank === unlistedRank).values()].flatMap((group) =>
-    Array.from({ length: Math.ceil(group.length / maxSetsPerCall) }, (_, index) =>
-      group.slice(index * maxSetsPerCall, (index + 1) * maxSetsPerCall),
-    ),
-  );
-}
-
 function awaitsVolumes(rank: number, { context, open }: Run): boolean {
   if (!context.isStepOpen?.('data')) return false;
   const volumes = open.get('data');
   return volumes === undefined || [...volumes].some(({ part }) => part.rank < rank);
-}
-
-interface BatchStart {
-  readonly state?: ChildRecovery['state'];
-  /** Receives the child's recovery ID, or null if another run has its workflow ID. */
-  onStart?(recoveryId: string | null): void;
 }
 
 async function runChild(

@@ -4,13 +4,13 @@ import { runEachSet } from '../../../../activities/volume-sets/each-set.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 
 /** Each set behaves as its id says. `earlierMs`: the time that earlier attempts have taken. */
-function run(ids, { earlierMs = 0, hasWaitingSets = false, attempt = 1 } = {}) {
+function run(ids, { earlierMs = 0, hasWaitingSets = false, attempt = 1, owner = undefined } = {}) {
   let time = earlierMs;
   const sleep = async (ms) => {
     time += ms;
   };
   const pace = { now: () => time, began: () => 0, attempt: () => attempt, sleep, report() {} };
-  return runEachSet({ sets: ids.map((id) => ({ id })), hasWaitingSets }, pace, async ({ id }, own) => {
+  return runEachSet({ sets: ids.map((id) => ({ id, owner })), hasWaitingSets }, pace, async ({ id }, own) => {
     if (id === 'stuck') await poll(own, 600, 'writer-stop', async () => ({ missing: 'its pod still runs' }));
     if (id !== 'done') throw new RekindleError(id, id);
     return { detail: id };
@@ -46,4 +46,10 @@ it('fails only the set that has a permanent error', async () => {
 it('reports an outage that outlasts many retries as stuck', async () => {
   await expect(run(['unavailable'], { earlierMs: 80_000, attempt: 12 })).rejects.toMatchObject({ isStuck: true });
   await expect(run(['unavailable'], { earlierMs: 300_000, attempt: 2 })).rejects.toMatchObject({ retryable: true });
+});
+
+it('does not let a transient error of one member hold up a batch', async () => {
+  const owner = { recoveryId: 'r', workflowId: 'w' };
+  expect(await run(['throttled', 'done'], { owner })).toMatchObject([{ isUnfinished: true }, { detail: 'done' }]);
+  await expect(run(['throttled'], { owner })).rejects.toMatchObject({ code: 'throttled' });
 });

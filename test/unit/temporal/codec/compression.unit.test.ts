@@ -55,3 +55,10 @@ it('with keys, does not expand a payload that is not encrypted', async () => {
   const [decoded = {}] = await decode(createCodecs(keyFile, 'worker'), compressed(Buffer.from('not zlib')), workflow);
   expect(JSON.stringify(defaultPayloadConverter.fromPayload(decoded))).toContain('it is not encrypted');
 });
+
+it('compresses the state that follows a workflow’s input', async () => {
+  const payloads = [toPayload(20_000), toPayload(20_000)];
+  const [input, state] = await encode(createCodecs(null, 'worker'), payloads, workflow);
+  expect(input).toBe(payloads[0]);
+  expect(state.data.length).toBeLessThan(1_000);
+});

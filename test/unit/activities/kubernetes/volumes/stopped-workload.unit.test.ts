@@ -94,3 +94,30 @@ describe('a workload that was stopped', () => {
     }
   });
 });
+
+describe('the watch of a pod that is stopping', () => {
+  function wait(watch, sleep) {
+    const api = new FakeKubernetes();
+    const ref = { namespace, name: 'db' };
+    api.add(kinds.pod, { metadata: ref, spec: template.spec });
+    const stop = () => api.remove(kinds.pod, ref);
+    api.watch = (_kind, { until }) => watch(until, stop);
+    const pace = Object.assign(new TestPace(), { sleep: () => sleep(stop) });
+    const input = { cluster: 'prod', namespace, claim: 'data', volumeName: null, completedPodsCount: false };
+    return waitWorkloadQuiet(api, { ...input, limitSeconds: 60 }, pace);
+  }
+
+  it('ends the pause between two polls', async () => {
+    const watch = (until, stop) => stop().then(() => ({ expired: false, events: [until] }));
+    expect(await wait(watch, () => new Promise(() => {}))).toContain('no pod uses the PVC');
+  });
+
+  it('is not needed', async () => {
+    expect(
+      await wait(
+        () => Promise.reject(new Error('forbidden')),
+        (stop) => stop(),
+      ),
+    ).toContain('no pod uses the PVC');
+  });
+});
