@@ -1,5 +1,5 @@
-import pMap from 'p-map';
 import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
+import { limitConcurrency } from '../../lib/concurrency.ts';
 
 /** Below the AWS SDK's limit of 50 sockets, so that other activities get some. */
 const concurrency = 25;
@@ -13,5 +13,6 @@ export function runForEachMember<Input, Result>(
     const result = await catchFailure(run(input));
     return result instanceof RekindleError ? null : result;
   };
-  return pMap(inputs, runOne, { concurrency });
+  const inTurn = limitConcurrency(concurrency);
+  return Promise.all(inputs.map((input) => inTurn('', () => runOne(input))));
 }

@@ -29,7 +29,7 @@ import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | follow-up | restore-points | restore-test | server | scale | files | cli | temporal-cloud [options]
 
 rto:
-  --cases C,...      ${rtoCaseNames.join(', ')} (default all); each has its own sandbox
+  --cases C,...      ${rtoCaseNames.join(', ')} (default all but thousand-volumes); each has its own sandbox
   --tools T,...      rekindle, script, runbook (default all)
   --runs N           reports the median of N runs, except for the runbook (default 3)
 
@@ -90,7 +90,7 @@ const { values, positionals } = readOptions(
     allowPositionals: true,
     allowNegative: true,
     options: {
-      cases: { type: 'string', default: rtoCaseNames.join() },
+      cases: { type: 'string', default: rtoCaseNames.filter((name) => name !== 'thousand-volumes').join() },
       tools: { type: 'string', default: 'rekindle,script,runbook' },
       runs: { type: 'string', default: '3' },
       gib: { type: 'string', default: '5,50,500' },

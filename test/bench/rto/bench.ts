@@ -28,8 +28,8 @@ import { planParallelScript } from './parallel-script.ts';
 import { followRunbook } from './runbook.ts';
 import { measureStuckWaits } from './stuck-waits.ts';
 
-/** Longer than Kubernetes' own timeouts, which the runbook may have to wait for. */
-const patienceMs = 1_200_000;
+/** Longer than Kubernetes' own timeouts, which the runbook may have to wait for, and than 1,000 volumes on two cores. */
+const patienceMs = 3_600_000;
 
 /** Seconds. `verification` lasts from the availability of the applications to the result. */
 interface Measured {

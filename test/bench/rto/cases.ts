@@ -23,6 +23,7 @@ import { deployInZone, listZoneNodes, waitForZoneNodes } from '../../worlds/node
 import { applyAwsTiming, waits } from './conditions.ts';
 
 const [cluster, zone] = ['prod', 'us-east-1a'];
+const volumesPerNode = 18;
 
 export interface Stage {
   readonly sandbox: Sandbox;
@@ -90,6 +91,8 @@ async function loseVolumes(
   size: number,
   before?: (world: ClaimWorld) => Promise<unknown>,
 ): Promise<Outage> {
+  // The sandbox's six nodes can attach 100 volumes.
+  if (size > 100) await makeFleet(stage.sandbox, stage.access, 'fleet', Math.ceil(size / volumesPerNode));
   const lostVolumes = await deploy(stage, 'lost', size);
   const pods = (await listPods(stage)).filter(({ metadata }) => metadata?.namespace === 'lost');
   await forEachLimited(lostVolumes, 10, async (world) => {
@@ -177,6 +180,7 @@ export const rtoCases: Readonly<Record<string, RtoCase>> = {
     strike: (stage, size) => loseVolumes(stage, size, (world) => terminateNodeOf(stage.access, world)),
   },
   volumes: { title: '100 lost volumes', hasScript: true, size: 100, sample: 2, strike: loseVolumes },
+  'thousand-volumes': { title: '1,000 lost volumes', size: 1_000, sample: 2, strike: loseVolumes },
   'hung-node': {
     title: 'A hung managed node',
     isEks: true,

@@ -15,7 +15,7 @@ import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
-import { lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';
+import { inputOf, lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';
 import {
   awaitsApproval,
   openRecoveryGround,
@@ -27,7 +27,7 @@ import {
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
-const namespaces = ['batch', 'batch-cancelled', 'batch-steered', 'batch-terminated'].map(
+const namespaces = ['batch', 'batch-cancelled', 'batch-steered', 'batch-terminated', 'batch-lost'].map(
   (name) => `${name}-${process.pid}`,
 );
 let ground: RecoveryGround;
@@ -213,5 +213,30 @@ it('the members of a terminated batch read their progress from the cluster, and 
   for (const world of worlds) {
     expect(await resultOf(getChild(world))).toMatchObject({ status: 'cancelled', left: [] });
     expect(await undoneProblems(access, world, await getRecoveryId(world))).toEqual([]);
+  }
+});
+
+it('a run on another Temporal takes over each member of a batch that was lost', async () => {
+  const worlds = await loseVolumes(namespaces[4], 2);
+  await holdPods(worlds, true);
+  await start(namespaces[4], 'automatic');
+  await waitUntilScaledDown(worlds);
+  const lostIds = await Promise.all(worlds.map(getRecoveryId));
+  await ground.worker().kill();
+  await holdPods(worlds, false);
+  const next = await openRecoveryGround(sandbox, `batch-next-${process.pid}`, {
+    REKINDLE_INSTALLATION: ground.temporal.namespace,
+  });
+  try {
+    for (const [index, world] of worlds.entries()) {
+      const handle = await next.start('volumeRebind', workflowIdOf(world), inputOf(world));
+      const { plan } = await progressAtRest(handle, 'the takeover', awaitsApproval);
+      expect(plan.summary).toContain(`Take over lost run ${lostIds[index]}`);
+      await approve(handle, plan);
+      expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
+      expect(await recoveredProblems(access, world, lostIds[index])).toEqual([]);
+    }
+  } finally {
+    await next.close();
   }
 });

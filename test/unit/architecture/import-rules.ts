@@ -215,7 +215,7 @@ const plansOnly = /^workflows\/services\/readiness\//;
 
 /** The scenarios whose assessment or steps a scenario embeds. It may import any of their modules. */
 const buildsOn = {
-  'cluster-recovery': ['etcd-restore'],
+  'cluster-recovery': ['etcd-restore', 'volume-rebind'],
   'cross-cluster-restore': ['namespace-restore'],
   'recovery-drill': ['cross-cluster-restore', 'namespace-restore'],
   undo: ['volume-rebind'],

@@ -39,6 +39,8 @@ beforeAll(async () => {
     admitRecovery: async ({ input }: { input: object }) =>
       admitRecovery({ input: { rungs: ['any'], ...input } as never }),
     saveReport,
+    // No plan is confirmed for a batch, so each child plans and runs its own steps.
+    planBatch: async () => ({ version: 1, value: [], notes: [] }),
     // The other run is already executing.
     takeOverRun: async () => false,
     inspect: async (claim) => versions.get(claim) ?? 1,
