@@ -1,4 +1,5 @@
 /** Several lost volumes in one state machine. */
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   approveUpdate,
@@ -13,7 +14,10 @@ import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
+import { snapshotVolume } from '../../../sandbox/seed/workloads.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
+import { answerEverything } from '../../worlds/answering.ts';
 import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
 import { inputOf, lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';
 import {
@@ -24,10 +28,11 @@ import {
   type RecoveryGround,
   resultOf,
 } from '../../worlds/recovery-in-namespace.ts';
+import { deployStatefulSet, getPodUids } from '../../worlds/stateful-set.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
-const namespaces = ['batch', 'batch-cancelled', 'batch-steered', 'batch-terminated', 'batch-lost'].map(
+const namespaces = ['batch', 'batch-cancelled', 'batch-steered', 'batch-terminated', 'batch-lost', 'batch-set'].map(
   (name) => `${name}-${process.pid}`,
 );
 let ground: RecoveryGround;
@@ -214,6 +219,26 @@ it('the members of a terminated batch read their progress from the cluster, and 
     expect(await resultOf(getChild(world))).toMatchObject({ status: 'cancelled', left: [] });
     expect(await undoneProblems(access, world, await getRecoveryId(world))).toEqual([]);
   }
+});
+
+it('recovers a StatefulSet under a disruption budget whose two pods have each lost two volumes', async () => {
+  const namespace = namespaces[5];
+  await deployStatefulSet(access, namespace, { replicas: 2, templates: ['data', 'wal'] });
+  const claims = ['data-app-0', 'wal-app-0', 'data-app-1', 'wal-app-1'];
+  const getHandle = async (claim) => (await whenBound(access.api, namespace, claim)).handle;
+  const snapshots = await Promise.all(
+    claims.map(async (claim) => snapshotVolume(access, namespace, claim, await getHandle(claim))),
+  );
+  for (const claim of claims) await lose(sandbox, { namespace, claim });
+  const handle = await start(namespace, 'required');
+  const operator = answerEverything(handle, 1_000);
+  const result = await resultOf(handle).finally(() => void operator.stop());
+
+  expect(result).toMatchObject({ status: 'recovered' });
+  expect(await operator.stop()).toHaveLength(1);
+  expect(Object.keys(await getPodUids(access, namespace, 2)).sort()).toEqual(['app-0', 'app-1']);
+  const getSource = async (claim) => (await access.cloud.volume(await getHandle(claim))).SnapshotId;
+  expect(await Promise.all(claims.map(getSource))).toEqual(snapshots);
 });
 
 it('a run on another Temporal takes over each member of a batch that was lost', async () => {

@@ -186,6 +186,19 @@ describe('a pause', () => {
   const named =
     'Application gitops/shop is no longer paused (it is owned by ApplicationSet fleet): it was changed by field manager "appset"';
 
+  it('is taken and released by a hundred recoveries at once', async () => {
+    const { cluster, activities, hold } = await createWorld(argo('shop'), fleet);
+    const inputs = Array.from({ length: 100 }, (_, index) => ({
+      ...identity,
+      recoveryId: `r${index}`,
+      reconcilers: hold.reconcilers,
+    }));
+    await Promise.all(inputs.map((input) => activities.pauseReconcilers(input)));
+    expect((await cluster.read(kinds.argoApplication, shop)).spec).not.toEqual(synced);
+    await Promise.all(inputs.map((input) => activities.resumeReconcilers(input)));
+    expect((await cluster.read(kinds.argoApplication, shop)).spec).toEqual(synced);
+  });
+
   it('of an ApplicationSet lasts until its last holder leaves, and keeps what others added meanwhile', async () => {
     const { cluster, activities, hold } = await createWorld(argo('shop'), fleet);
     const ref = { namespace: 'gitops', name: 'fleet' };

@@ -20,6 +20,7 @@ it('starts the volumes of critical namespaces first, in waves of their own', () 
 /** The PVC of `shop` is critical, and that of `blog` is not. */
 function place(placeVolumes) {
   const world = new LookedAt(['blog', 'shop']);
+  world.ec2.addSnapshot({ volumeId: 'vol-00000000000000001' });
   world.answers.placeVolumes = placeVolumes;
   const context = {
     ...readOnlyContext,
