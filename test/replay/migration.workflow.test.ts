@@ -129,6 +129,17 @@ it('a run with a change that no step accounts for sends nothing', async () => {
   expect(listSent(result)).toEqual([]);
 });
 
+it.each(['18aa85b8', '1729865c'])(
+  'a half-done batch of %s awaits its children, and starts none again',
+  async (release) => {
+    const points = listUpgradePoints(getReleaseRun(readReleaseRuns(release), 'cluster-recovery-batch'));
+    const started = points.findIndex(({ sent }) => sent.includes('volumeRebind'));
+    const [before, after] = await replayProbed(code, points.slice(started, started + 2));
+    expect([before.error, listSent(before)]).toEqual([undefined, points[started].sent]);
+    expect([after.error, listSent(after)]).toEqual([undefined, []]);
+  },
+);
+
 const checkpointed = [...first, ...second].filter(
   (run) => run.name.endsWith('-approved') && listScheduledActivities(run).some(({ input }) => input?.basis),
 );

@@ -74,12 +74,6 @@ export const flags = {
     isOn: withPatch('reassesses-while-waiting'),
   },
 
-  acquiresLeaseDuringConfirmation: {
-    since: '0.5.0',
-    reason: 'Earlier runs acquired the lease after the second assessment.',
-    isOn: (): boolean => isLive() && patched('lease-during-confirmation'),
-  },
-
   // Execution
   runsStepsConcurrently: {
     since: '0.2.0',

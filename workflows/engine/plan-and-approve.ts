@@ -1,11 +1,11 @@
+import { isCancellation } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft } from '../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
-import { attempt } from './attempt.ts';
 import { type PlanOutcome, type PlanRequest, requestPlan } from './create-plan.ts';
-import type { Continuation } from './execute.ts';
-import { flags } from './flags.ts';
-import { withEarlyLease } from './lease.ts';
+import { type Continuation, runUntilResolved } from './execute.ts';
+import { failureFacts } from './failure.ts';
+import { setActivitySummary } from './journal.ts';
 import { publishPlan } from './open-runs.ts';
 import { verifyOutcome } from './outcome.ts';
 import type { RecoveryRun } from './recovery-run.ts';
@@ -34,7 +34,6 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
   const { settings } = admitted;
   let approved = approvedEarlier;
   let approvedFacts: Facts | undefined;
-  let approvedScopes: readonly string[] = [];
   let mustAsk = wasAsked;
   for (;;) {
     run.journal.enter('assessing');
@@ -44,16 +43,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
       ...createPlanRequest(scenario, admitted, run, approvedFacts),
       ...(namesOpenRuns && { namesOpenRuns }),
     };
-    const requestOutcome = () => requestPlan(scenario, request, run.context(settings));
-    const assess = () =>
-      approved !== null && approvedScopes.length > 0 && flags.acquiresLeaseDuringConfirmation.isOn()
-        ? withEarlyLease(
-            run,
-            approvedScopes,
-            requestOutcome,
-            (one) => one.kind === 'proceed' && one.plan.hash === approved,
-          )
-        : requestOutcome();
+    const assess = () => requestPlan(scenario, request, run.context(settings));
     const assessed = await attempt(run, 'assess', 'Assessment', assess, () => beforeRepeating(approved));
     if ('ended' in assessed) return { result: assessed.ended };
     const outcome: PlanOutcome<Facts, Work> = assessed.value;
@@ -88,7 +78,6 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     if (continuation !== null) await continuation;
     approved = plan.hash;
     approvedFacts = outcome.facts;
-    approvedScopes = scenario.scopes(work);
   }
 }
 
@@ -151,4 +140,36 @@ export function needsApproval(
   if (draft.approvalBecause !== undefined) return true;
   if (partOfPlan) return false;
   return input.approval === 'required' || because !== null;
+}
+
+/**
+ * Calls until it succeeds. A refusal or nothing-to-do code becomes the result; any other error waits for an operator.
+ */
+export async function attempt<T>(
+  run: RecoveryRun,
+  id: string,
+  title: string,
+  call: () => Promise<T>,
+  beforeRetry?: () => Continuation,
+): Promise<{ value: T } | { ended: RecoveryResult }> {
+  setActivitySummary(title);
+  let ended: RecoveryResult | null = null;
+  const value = await runUntilResolved<T | null>(
+    id,
+    title,
+    ['retry', 'abort'],
+    run,
+    async () => {
+      try {
+        return await call();
+      } catch (error) {
+        const { ends, code, message, next } = failureFacts(error);
+        if (isCancellation(error) || !ends) throw error;
+        ended = run.ending(code, message, next);
+        return null;
+      }
+    },
+    beforeRetry,
+  );
+  return ended === null ? { value: value as T } : { ended };
 }

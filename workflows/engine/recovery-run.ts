@@ -57,10 +57,7 @@ export class RecoveryRun {
   readonly scope = new CancellationScope();
   undo: UndoStack | null = null;
   checkpoints: Checkpoints | null = null;
-  /** Those that it may hold, and releases at its end. */
   scopes: readonly string[] = [];
-  /** Those that it got while its plan was confirmed. */
-  grantedScopes: readonly string[] = [];
   settings: RunSettings | null = null;
   /** The scenario's additions to the report. */
   addition: () => ReportAddition = () => ({});

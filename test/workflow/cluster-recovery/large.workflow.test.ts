@@ -3,7 +3,7 @@ import { expect, inject, it } from 'vitest';
 import { createInventoryActivities } from '../../../activities/admission/activities.ts';
 import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
-import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { approveUpdate, reportQuery } from '../../../contracts/recovery/messages.ts';
 import { createOrchestrator } from '../../../worker/orchestrator.ts';
 import { inputSchemas } from '../../../workflows/scenarios/index.ts';
 import {
@@ -15,6 +15,7 @@ import {
   snapshot,
   vantage,
 } from '../../unit/workflows/scenarios/volume-rebind/rebind-facts.ts';
+import { awaitsApproval, progressAtRest } from '../../worlds/recovery-in-namespace.ts';
 import { LadderWorld } from '../engine/ladder-run.ts';
 import { MemoryLog } from '../worker/memory-log.ts';
 
@@ -125,7 +126,9 @@ it('the plan for 2,000 lost volumes is one activity, within Temporal’s limits'
 
 it('1,000 lost volumes take ten calls of each transition, within Temporal’s limits', { timeout: 1_200_000 }, () => {
   const calls = [];
-  return runRecovery(1_000, { approval: 'automatic' }, createChanges(calls), async (handle) => {
+  return runRecovery(1_000, { approval: 'required' }, createChanges(calls), async (handle) => {
+    const { plan } = await progressAtRest(handle, 'the plan', awaitsApproval);
+    await handle.executeUpdate(approveUpdate, { args: [{ actor: 'sam', planHash: plan.hash, decision: 'approve' }] });
     const { status, problems } = await handle.result();
     expect({ status, problem: problems?.[0] }).toEqual({ status: 'recovered' });
     const transitions = ['bind', 'commit', 'create', 'start', 'stop'];

@@ -5,12 +5,12 @@ import { groupConcurrent, type Plan, sumSeconds } from '../../../contracts/recov
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import { formatTime } from '../../../lib/text.ts';
-import { attempt } from '../attempt.ts';
 import { haveSameSteps, planLine } from '../build-plan.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import { setActivitySummary } from '../journal.ts';
 import { canConvert } from '../migration/convert-state.ts';
 import { withoutOutline } from '../outline.ts';
+import { attempt } from '../plan-and-approve.ts';
 import type { RecoveryRun } from '../recovery-run.ts';
 import { findLostRun, saveCheckpoint } from '../retries.ts';
 import type { Scenario, Step } from '../scenario.ts';

@@ -19,7 +19,7 @@ import type { OperatorDecision } from '../../../contracts/recovery/messages.ts';
 import { groupBy } from '../../../lib/objects.ts';
 
 /** Activities that leave nothing to finish or to roll back. */
-const harmless = /^(read|find|list|survey|rehearse|dryRun|admit)[A-Z]|^saveCheckpoint$/;
+const harmless = /^(read|find|list|survey|rehearse|dryRun|admit)[A-Z]|^(saveCheckpoint|planBatch)$/;
 
 /** Activities that give a recovery a snapshot which its plan does not name. */
 const laterSources: readonly string[] = ['snapshotZoneVolumes', 'startSnapshotFetch'];

@@ -6,10 +6,9 @@ import { isVolumeStepId } from '../../../contracts/recovery/earlier-releases.ts'
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { attempt } from '../attempt.ts';
 import type { Basis } from '../checkpoints/checkpoints.ts';
 import { type PlanOutcome, requestPlan } from '../create-plan.ts';
-import { createPlanRequest, endWithoutPlan, noteUnexpectedPlan, proposePlan } from '../plan-and-approve.ts';
+import { attempt, createPlanRequest, endWithoutPlan, noteUnexpectedPlan, proposePlan } from '../plan-and-approve.ts';
 import type { RecoveryRun } from '../recovery-run.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Migration } from './migration.ts';
