@@ -71,7 +71,7 @@ export async function poll<T>(
       throw new RekindleError(wait.code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
     const isCrowded = perLook > 0 && sleepingPolls >= crowd.size;
-    // The duration of a poll in a crowd is mostly its wait for shared reads, which rest by themselves.
+    // The duration of a poll in a crowd is mostly its wait for shared reads, which have their own pauses.
     const ownMs = seen.hasChanged ? eagerIntervals.firstMs : Math.max(pause, isCrowded ? 0 : rest);
     const toTickMs = isCrowded ? crowd.tickMs - ((pace.now() + ownMs) % crowd.tickMs) : 0;
     sleepingPolls += 1;

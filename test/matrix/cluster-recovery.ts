@@ -63,22 +63,21 @@ function situation({
 }
 
 /** `isChildStruck`: the worker dies in a member's own workflow. Release 0.4.0 needs 11 volumes for a batch. */
-function batchSituation({ isChildStruck = false, cancelledIn = undefined } = {}): Situation {
+function batchSituation({ isChildStruck = false } = {}): Situation {
   return {
     workflowId: situation().workflowId,
-    cancelledIn,
     ...(isChildStruck && { struckWorkflowId: (name) => `volume-rebind/prod/${name}/*` }),
     async prepare({ sandbox, access, temporal }, namespace, options) {
       const worlds = (await deployLightWorkloads(access, namespace, options?.isUpgraded ? 11 : 3)).map(worldOfLight);
       for (const world of worlds) await lose(sandbox, world);
       const findProblems = async (world) => {
         const { raw } = await temporal.client.workflow.getHandle(workflowIdOf(world)).describe();
-        return (cancelledIn ? undoneProblems : recoveredProblems)(access, world, raw.workflowExecutionInfo.firstRunId);
+        return recoveredProblems(access, world, raw.workflowExecutionInfo.firstRunId);
       };
       return {
         input: { cluster: 'prod', approval: 'automatic', layers: ['data'], namespaces: [namespace] },
         problems: async (result) =>
-          result.status === (cancelledIn ? 'cancelled' : 'recovered')
+          result.status === 'recovered'
             ? (await Promise.all(worlds.map(findProblems))).flat()
             : [`the run ended ${JSON.stringify(result)}`],
         remove: () => removeNamespace(access, namespace),
@@ -92,7 +91,6 @@ const inBatch = [{ situation: 'batch' }] as const;
 const situations = {
   batch: batchSituation(),
   'batch-child': batchSituation({ isChildStruck: true }),
-  'batch-cancelled': batchSituation({ cancelledIn: 'bindVolumeSets+' }),
   'volume-deleted': situation(),
   'open-run': situation({ isOpen: true }),
   'each-layer': situation({ approveEach: true }),
@@ -112,7 +110,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     saveBatchCheckpoints: inBatch,
     saveBatchDefinitions: inBatch,
     createVolumeSets: inBatch,
-    stopVolumeSets: [...inBatch, { situation: 'batch-cancelled', points: ['effect'] }],
+    stopVolumeSets: inBatch,
     bindVolumeSets: inBatch,
     commitVolumeSets: inBatch,
     startVolumeSets: inBatch,

@@ -112,6 +112,11 @@ export const flags = {
     reason: 'Earlier runs counted an expired login as an inconclusive check.',
     isOn: withPatch('verify-waits-for-login'),
   },
+  waitsForReplicasAgain: {
+    since: '0.5.0',
+    reason: 'Earlier rebinds ended as partial if another replica stopped just before their verification.',
+    isOn: (): boolean => isLive() && patched('waits-for-replicas-again'),
+  },
   resultHasRemarks: {
     since: '0.3.0',
     reason: 'A run that an earlier release finished keeps the result that it had.',

@@ -134,7 +134,6 @@ it('1,000 lost volumes take ten calls of each transition, within Temporal’s li
     const transitions = ['bind', 'commit', 'create', 'start', 'stop'];
     expect(calls.toSorted()).toEqual(transitions.flatMap((name) => Array(10).fill(`${name} 100`)));
     const { historyLength, historySize } = await handle.describe();
-    console.log(historyLength, historySize, process.memoryUsage().rss);
     expect(historyLength).toBeLessThan(20_000);
     expect(historySize).toBeLessThan(30 * 1024 ** 2);
   });

@@ -72,7 +72,7 @@ export class RebindBatch {
     this.#sets.delete(member);
   }
 
-  /** Takes the members through the rounds together. Those that lag continue as a wave of their own, beside the others. */
+  /** Takes the members through the rounds together. Those that lag continue concurrently, as a separate wave. */
   async run(members: readonly Member[]): Promise<void> {
     const lagging: Promise<void>[] = [];
     let wave = members;

@@ -298,6 +298,8 @@ export interface RebindStepState extends SecretStepState, VolumeStepState, PeerS
   fetchedId?: string;
   /** The snapshot that replaces the planned one: a fresh one, or one from the Recycle Bin. Checkpoints store this name. */
   undeleted?: { readonly point: RestorePoint; readonly sizeGiB: number };
+  /** The wait for the pods has not given up on another replica. */
+  wereReplicasReady?: boolean;
   /** The final state of a backup tool's restore. */
   staged?: StagingState;
   /** The uid of the Cluster that was created from a WAL archive. */

@@ -140,8 +140,8 @@ export function startWorkloads({ plan, state, volumes }: Rebind): Step[] {
   ];
 }
 
-export function waitForPods({ plan, machine, context }: Rebind): Step[] {
-  return listReadySteps({ ...plan, workloads: listBatchWorkloads(plan) }, machine, context);
+export function waitForPods({ plan, state, machine, context }: Rebind): Step[] {
+  return listReadySteps({ ...plan, workloads: listBatchWorkloads(plan) }, state, machine, context);
 }
 
 function forEachPvc({ plan, state, context }: Rebind, list: typeof saveObjects): Step[] {

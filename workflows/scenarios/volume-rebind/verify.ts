@@ -1,9 +1,12 @@
 import { formatList } from '../../../lib/text.ts';
+import { readOnce } from '../../engine/concurrency.ts';
+import { flags } from '../../engine/flags.ts';
+import { tryRead } from '../../engine/retries.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
-import { limits, readClaimUse, readVolume } from '../../shared/volumes/proxies.ts';
+import { heldLimitSeconds, limits, readClaimUse, readVolume, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
 import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
 import {
   evaluateBinding,
@@ -24,7 +27,7 @@ const objects = 'GET persistentvolumeclaims, persistentvolumes';
 
 /** Checks that the volume is restored, the PVC bound, the pods Ready and the data consistent. */
 export function checks(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Check[] {
-  const readUse = readClaimUseOnce(work, context);
+  const readUse = readClaimUseOnce(work, memory, context);
   const list: Check[] = [
     createRestoredCheck(work, memory, readUse),
     createBoundCheck(work, memory, readUse),
@@ -59,12 +62,20 @@ function checkSiblings(work: RebindPlanData, { recoveryId }: ScenarioContext): C
 type ClaimUseReader = () => ReturnType<typeof readClaimUse>;
 
 /** Reads the PVC and its pods once for all checks. */
-function readClaimUseOnce(work: RebindPlanData, { recoveryId }: ScenarioContext): ClaimUseReader {
-  let readUse: ReturnType<typeof readClaimUse> | undefined;
-  return () => {
-    readUse ??= readClaimUse(readyInput(work, recoveryId));
-    return readUse;
-  };
+function readClaimUseOnce(
+  work: RebindPlanData,
+  memory: RebindStepState,
+  { recoveryId }: ScenarioContext,
+): ClaimUseReader {
+  const input = readyInput(work, recoveryId);
+  return readOnce(async () => {
+    const use = await readClaimUse(input);
+    // A disruption budget lets the recovery of the next replica stop its pod as soon as this one is Ready.
+    const hasReplicaStopped = memory.wereReplicasReady && use.readiness.unreadyReplicas !== undefined;
+    if (!hasReplicaStopped || !flags.waitsForReplicasAgain.isOn()) return use;
+    await tryRead(() => waitWorkloadReady({ ...input, limitSeconds: limits.ready, heldLimitSeconds }));
+    return readClaimUse(input);
+  });
 }
 
 /** Checks that the bound volume comes from the chosen source. */

@@ -4,9 +4,14 @@ import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
 import type { VolumeMachine } from '../../shared/volumes/machine.ts';
 import { heldLimitSeconds, limits, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
-import type { RebindPlanData } from './model.ts';
+import type { RebindPlanData, RebindStepState } from './model.ts';
 
-export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { recoveryId }: ScenarioContext): Step[] {
+export function listReadySteps(
+  work: RebindPlanData,
+  state: RebindStepState,
+  machine: VolumeMachine,
+  context: ScenarioContext,
+): Step[] {
   if (work.workloads.length === 0) return [];
   return [
     {
@@ -19,12 +24,17 @@ export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { r
       timedAs: 'start-pods',
       skippable: true,
       undo: null,
-      run: () => waitUntilReady(work, machine, recoveryId),
+      run: () => waitUntilReady(work, state, machine, context.recoveryId),
     },
   ];
 }
 
-async function waitUntilReady(work: RebindPlanData, machine: VolumeMachine, recoveryId: string): Promise<string> {
+async function waitUntilReady(
+  work: RebindPlanData,
+  state: RebindStepState,
+  machine: VolumeMachine,
+  recoveryId: string,
+): Promise<string> {
   const siblings = work.lostSiblings && {
     lostSiblings: work.lostSiblings.map(({ claim, volume }) => ({ claim, volume })),
   };
@@ -33,9 +43,12 @@ async function waitUntilReady(work: RebindPlanData, machine: VolumeMachine, reco
     const limitSeconds = Math.max(heldLimitSeconds, (until - Date.now()) / 1000);
     const last = limitSeconds <= heldLimitSeconds;
     const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds, ...siblings };
-    const { detail, heldBy = [] } = await waitWhileStarting(() =>
-      waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait }),
-    );
+    const {
+      detail,
+      heldBy = [],
+      unreadyReplicas,
+    } = await waitWhileStarting(() => waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait }));
+    state.wereReplicasReady = unreadyReplicas === undefined;
     if (heldBy.length === 0) return detail;
     for (const set of machine.listSets()) await machine.releaseEnded(set, heldBy);
   }
