@@ -98,7 +98,7 @@ export function markOffsiteCopies({ plan, state, context }: Undo): Step[] {
 }
 
 export function waitForPods({ plan, context }: Undo, machine: VolumeMachine): Step[] {
-  return joinSteps(listPvcs(plan).flatMap((pvc) => listReadySteps(pvc, machine, context)));
+  return joinSteps(listPvcs(plan).flatMap((pvc) => listReadySteps(pvc, {}, machine, context)));
 }
 
 function listSets({ sets }: UndoPlanData, state: UndoStepState): VolumeSet[] {

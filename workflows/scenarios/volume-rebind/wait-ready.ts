@@ -6,9 +6,11 @@ import type { VolumeMachine } from '../../shared/volumes/machine.ts';
 import { heldLimitSeconds, limits, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
 import type { RebindPlanData, RebindStepState } from './model.ts';
 
+type ReadyState = Pick<RebindStepState, 'wereReplicasReady'>;
+
 export function listReadySteps(
   work: RebindPlanData,
-  state: RebindStepState,
+  state: ReadyState,
   machine: VolumeMachine,
   context: ScenarioContext,
 ): Step[] {
@@ -31,7 +33,7 @@ export function listReadySteps(
 
 async function waitUntilReady(
   work: RebindPlanData,
-  state: RebindStepState,
+  state: ReadyState,
   machine: VolumeMachine,
   recoveryId: string,
 ): Promise<string> {
