@@ -18,7 +18,7 @@ export const formats = {
   'audit-log': { title: 'audit log', current: 1, unversioned: 1 },
   'run-state': { title: 'state directory', current: 1, unversioned: 1 },
   'temporal-payload': { title: 'encrypted payload', current: 1, unversioned: 1 },
-  'recovery-state': { title: 'recovery state', current: 3, unversioned: 1 },
+  'recovery-state': { title: 'recovery state', current: 4, unversioned: 1 },
   plan: { title: 'plan', current: 1, unversioned: 1 },
   'lease-state': { title: 'lease state', current: 1, unversioned: 1 },
   'findings-state': { title: 'findings state', current: 1, unversioned: 1 },

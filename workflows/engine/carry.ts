@@ -19,7 +19,7 @@ export interface ExecutionState {
   readonly memory: unknown;
   readonly undo: UndoRecord;
   readonly scopes: readonly string[];
-  /** Its parent runs the first steps, together with those of other children. */
+  /** Its parent runs the first steps, together with those of other children. Since version 4, so that an older worker does not run them too. */
   readonly awaitsHandOver?: true;
 }
 

@@ -186,8 +186,8 @@ describe('the state directory of `rekindle run`', () => {
 it.each([
   [
     'recovery-state',
-    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 4 } as ContinueAsNewState),
-    4,
+    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 5 } as ContinueAsNewState),
+    5,
   ],
   ['lease-state', () => clusterLease({ version: 2, cluster: 'prod', holdings: [] }), 2],
   ['findings-state', () => clusterFindings({ version: 2, cluster: 'prod' }), 2],

@@ -331,7 +331,7 @@ it('a run with a newer payload or state is listed with that cause, not as damage
   const client = { options: { loadedDataConverter: { payloadCodecs: [new EncryptionCodec(keys, 'client')] } } };
   const value = await readPayload(client as unknown as Client, { metadata });
   expect(findUndecodable([value])).toEqual({ cause: 'format-unsupported', detail: newer });
-  const carry = { version: 4 } as ContinueAsNewState;
+  const carry = { version: 5 } as ContinueAsNewState;
   const failure = await runWith({}, () =>
     volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, carry),
   ).catch(String);
