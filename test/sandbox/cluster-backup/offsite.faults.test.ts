@@ -1,8 +1,11 @@
 /** Real Velero backups are copied to another region and account. The worker's key may only assume the roles of `deploy/iam`. */
+
 import { DeleteSnapshotCommand, UnlockSnapshotCommand } from '@aws-sdk/client-ec2';
-import { DeleteObjectCommand, GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { manifestSchema } from '../../../activities/offsite/contract.ts';
+import { readKeyFile } from '../../../config/keys/key-file.ts';
+import { signRecord } from '../../../config/keys/signed-record.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import {
@@ -183,9 +186,12 @@ it('expires old copies, but not the last good one', async () => {
       ...(await readManifest(backup)),
       takenAt: new Date(Date.now() - hours * 3_600_000).toISOString(),
     };
-    await destination.s3.send(
-      new PutObjectCommand({ Bucket, Key: `manifests/prod/${backup}.json`, Body: JSON.stringify(manifest) }),
-    );
+    // Only the first version of a manifest counts, and only with its HMAC.
+    const Key = `manifests/prod/${backup}.json`;
+    const signed = signRecord(readKeyFile(sandbox.env.REKINDLE_CODEC_KEYS), Key, manifest);
+    const { VersionId } = await destination.s3.send(new HeadObjectCommand({ Bucket, Key }));
+    await destination.s3.send(new DeleteObjectCommand({ Bucket, Key, VersionId }));
+    await destination.s3.send(new PutObjectCommand({ Bucket, Key, Body: JSON.stringify(signed) }));
   }
   const [older, lastGood] = [await run('brief'), await run('brief')];
   await age(older.backup, 3);
