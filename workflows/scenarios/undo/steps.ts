@@ -97,8 +97,8 @@ export function markOffsiteCopies({ plan, state, context }: Undo): Step[] {
   return marking === undefined ? [] : listMarkSteps(marking, state, context);
 }
 
-export function waitForPods({ plan, context }: Undo, machine: VolumeMachine): Step[] {
-  return joinSteps(listPvcs(plan).flatMap((pvc) => listReadySteps(pvc, {}, machine, context)));
+export function waitForPods({ plan, state, context }: Undo, machine: VolumeMachine): Step[] {
+  return joinSteps(listPvcs(plan).flatMap((pvc) => listReadySteps(pvc, state, machine, context)));
 }
 
 function listSets({ sets }: UndoPlanData, state: UndoStepState): VolumeSet[] {

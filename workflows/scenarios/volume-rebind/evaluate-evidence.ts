@@ -152,7 +152,7 @@ export function evaluateReadiness(
   if (missing !== null) return { outcome: 'disproved', detail: missing };
   if (unreadyReplicas !== undefined) {
     const next =
-      'Run `kubectl describe pod` on the pods that are not ready. If one lost its volume, start volume-rebind for its PVC.';
+      'Run `kubectl describe pod` on the pods that are not ready. If one lost its volume, run `rekindle recover pvc` for its PVC.';
     return { outcome: 'disproved', detail: `${detail}, but ${unreadyReplicas}`, next };
   }
   if (pods.length > 0) return { outcome: 'proved', detail };

@@ -6,7 +6,7 @@ import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
-import { heldLimitSeconds, limits, readClaimUse, readVolume, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
+import { heldLimitSeconds, limits, readClaimUse, readVolume } from '../../shared/volumes/proxies.ts';
 import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
 import {
   evaluateBinding,
@@ -21,7 +21,7 @@ import { claimTarget } from './model.ts';
 import { adviseRebind } from './options.ts';
 import { listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
-import { readyInput } from './wait-ready.ts';
+import { readyInput, waitForPods } from './wait-ready.ts';
 
 const objects = 'GET persistentvolumeclaims, persistentvolumes';
 
@@ -73,7 +73,7 @@ function readClaimUseOnce(
     // A disruption budget lets the recovery of the next replica stop its pod as soon as this one is Ready.
     const hasReplicaStopped = memory.wereReplicasReady && use.readiness.unreadyReplicas !== undefined;
     if (!hasReplicaStopped || !flags.waitsForReplicasAgain.isOn()) return use;
-    await tryRead(() => waitWorkloadReady({ ...input, limitSeconds: limits.ready, heldLimitSeconds }));
+    await tryRead(() => waitForPods(work, recoveryId, { limitSeconds: limits.ready, heldLimitSeconds }));
     return readClaimUse(input);
   });
 }
@@ -161,7 +161,12 @@ function createDataCheck(
 /** The checks of each PVC of the pod, on the volume that it got. */
 export function listPvcChecks(plan: RebindPlanData, state: RebindStepState, context: ScenarioContext): Check[] {
   return listParts(plan, state).flatMap(({ work, memory }) => {
-    const own = { ...memory, ...state.newVolumes?.[`${work.namespace}/${work.claim}`] };
+    const own = {
+      ...memory,
+      ...state.newVolumes?.[`${work.namespace}/${work.claim}`],
+      // One step waits for the pods of all PVCs.
+      wereReplicasReady: state.wereReplicasReady === true,
+    };
     return checks(withChosenSnapshot(work, memory), own, context);
   });
 }

@@ -1,3 +1,4 @@
+import type { WaitReadyInput, WorkloadReadiness } from '../../../activities/kubernetes/volumes/contract.ts';
 import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { waitWhileStarting } from '../../engine/slow-starts.ts';
@@ -37,23 +38,27 @@ async function waitUntilReady(
   machine: VolumeMachine,
   recoveryId: string,
 ): Promise<string> {
-  const siblings = work.lostSiblings && {
-    lostSiblings: work.lostSiblings.map(({ claim, volume }) => ({ claim, volume })),
-  };
   const until = Date.now() + limits.ready * 1000;
   for (;;) {
     const limitSeconds = Math.max(heldLimitSeconds, (until - Date.now()) / 1000);
     const last = limitSeconds <= heldLimitSeconds;
-    const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds, ...siblings };
-    const {
-      detail,
-      heldBy = [],
-      unreadyReplicas,
-    } = await waitWhileStarting(() => waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait }));
+    const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds };
+    const { detail, heldBy = [], unreadyReplicas } = await waitForPods(work, recoveryId, wait);
     state.wereReplicasReady = unreadyReplicas === undefined;
     if (heldBy.length === 0) return detail;
     for (const set of machine.listSets()) await machine.releaseEnded(set, heldBy);
   }
+}
+
+export function waitForPods(
+  work: RebindPlanData,
+  recoveryId: string,
+  wait: Pick<WaitReadyInput, 'limitSeconds' | 'heldLimitSeconds'>,
+): Promise<WorkloadReadiness> {
+  const siblings = work.lostSiblings && {
+    lostSiblings: work.lostSiblings.map(({ claim, volume }) => ({ claim, volume })),
+  };
+  return waitWhileStarting(() => waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait, ...siblings }));
 }
 
 export function readyInput(work: RebindPlanData, recoveryId: string) {
