@@ -14,6 +14,7 @@ import { benchEtcdRestore } from './etcd-restore/bench.ts';
 import { benchFiles } from './files/bench.ts';
 import { benchFollowUp } from './follow-up/bench.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
+import { benchFourKinds } from './namespace-restore/four-kinds.ts';
 import { benchReadiness } from './readiness/bench.ts';
 import { benchRestorePoints } from './restore-points/bench.ts';
 import { benchRestoreTest } from './restore-test.ts';
@@ -26,7 +27,7 @@ import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | follow-up | restore-points | restore-test | server | scale | files | cli | temporal-cloud [options]
+const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | objects | zone-evacuation | readiness | follow-up | restore-points | restore-test | server | scale | files | cli | temporal-cloud [options]
 
 rto:
   --cases C,...      ${rtoCaseNames.join(', ')} (default all but thousand-volumes); each has its own sandbox
@@ -55,6 +56,9 @@ namespace-restore:
   --by-velero N      Velero restores no more than that (default 10000)
   --mixed N          objects of a backup with custom resources and PVCs (default 4000; 0 for none)
   --release COMMIT   measures the worker of that release, and writes no figures
+
+objects:             10,000 objects of four kinds, from the command to the result
+  --rounds N         restores behind the median (default 3)
 
 zone-evacuation:
   --pvcs N,...       PVCs in the zone that goes down (default 30,300)
@@ -132,6 +136,7 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
   'volume-rebind': onGround((ground) => benchVolumeRebind(ground, rounds)),
   'restore-test': onGround((ground) => benchRestoreTest(ground, rounds)),
+  objects: onGround((ground) => benchFourKinds(ground, 10_000, Number(values.rounds ?? 3))),
   'restore-points': (sandbox) => benchRestorePoints(sandbox, [100, 1_000]),
   sizes: (sandbox) => benchSizes(sandbox, values.gib.split(',').map(Number)),
   charts: (sandbox) => benchCharts(sandbox, values.charts),
@@ -166,6 +171,7 @@ const whatItNeeds: Readonly<Record<string, UpOptions>> = {
   'etcd-restore': { hosts: 3 },
   sizes: { extras: ['regions'] },
   charts: { extras: ['velero'] },
+  objects: { extras: ['velero'] },
   soak: { extras: ['velero'] },
   'namespace-restore': { extras: ['velero'] },
 };

@@ -112,8 +112,7 @@ export async function openRestoreBench(
       restores += 1;
       const name = `${namespace}-${restores}`;
       const began = performance.now();
-      await port.create<KubernetesObject>(restoreKind, bareRestore(name, namespace));
-      await waitFor(`restore ${name}`, () => isCompleted(port, name), patience);
+      await restoreByVelero(port, name, namespace, patience);
       const elapsed = (performance.now() - began) / 1000;
       await demand();
       return elapsed;
@@ -166,6 +165,11 @@ async function fill(kubeconfig: string, namespace: string, objects: number, of: 
 function mapOf(namespace: string, index: number): KubernetesObject {
   const name = `further-${String(index).padStart(6, '0')}`;
   return { metadata: { namespace, name }, data: { name, text: 'x'.repeat(200) } };
+}
+
+export async function restoreByVelero(port: KubernetesPort, name: string, backup: string, patience): Promise<void> {
+  await port.create<KubernetesObject>(restoreKind, bareRestore(name, backup));
+  await waitFor(`restore ${name}`, () => isCompleted(port, name), patience);
 }
 
 function bareRestore(name: string, backupName: string): KubernetesObject {
