@@ -43,16 +43,9 @@ export function listRbac(chosen: readonly Feature[], veleroNamespace: string | n
   ];
 }
 
-/** One file for `kubectl apply`. With `createsNamespace`, it can be applied before Velero is installed. */
-export function renderRbac(
-  chosen: readonly Feature[],
-  veleroNamespace: string | null,
-  createsNamespace = false,
-): string {
+/** One file for `kubectl apply`. It has no Namespace, so that `kubectl delete` on it removes only permissions. */
+export function renderRbac(chosen: readonly Feature[], veleroNamespace: string | null): string {
   const summary = chosen.map((feature) => `#   ${feature}: ${features[feature].allows}\n`).join('');
-  const namespaces = createsNamespace
-    ? [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: veleroNamespace } }]
-    : [];
-  const documents = [...namespaces, ...listRbac(chosen, veleroNamespace)].map((object) => stringify(object));
+  const documents = listRbac(chosen, veleroNamespace).map((object) => stringify(object));
   return `# Kubernetes permissions of Rekindle, by feature:\n${summary}${documents.join('---\n')}`;
 }

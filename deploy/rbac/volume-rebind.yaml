@@ -65,7 +65,7 @@ rules:
   - apiGroups: [helm.toolkit.fluxcd.io]
     resources: [helmreleases]
     verbs: [get, list, patch]
-  # Pauses operators. Add the custom resources of the inventory's `operators` here.
+  # Pauses operators. For the inventory's `operators`, see docs/operators.md.
   - apiGroups: [monitoring.coreos.com]
     resources: [prometheuses, alertmanagers, thanosrulers]
     verbs: [get, patch]

@@ -103,13 +103,16 @@ export async function planInstall(name: string, found: Discovery, choices: Insta
   const protection = proposeProtection(name, entry, facts, choices.copyRegion);
   const stack = stackEks === null ? null : await planStack(name, entry, stackEks, choices, velero?.role);
   const rbacFile = join(choices.folder, `rekindle-${name}-rbac.yaml`);
-  const rbac = renderRbac(features, entry.velero?.namespace ?? null, velero !== null);
+  const rbac = renderRbac(features, entry.velero?.namespace ?? null);
+  // The Roles of a new Velero need its namespace, which may exist already.
+  const createNamespace = `${kubectl.command} create namespace ${veleroServiceAccount.namespace} --dry-run=client -o yaml | ${kubectl.command} apply -f -`;
+  const prepare = [...kubectl.prepare, ...(velero === null ? [] : [createNamespace])];
   return {
     entry: { ...(stack?.entry ?? entry), ...protection.fields },
     files: { ...stack?.files, [rbacFile]: rbac, ...velero?.files },
     commands: [
       ...(stack?.commands ?? []),
-      [...kubectl.prepare, `${kubectl.command} apply -f ${quote(rbacFile)}`].join(' && '),
+      [...prepare, `${kubectl.command} apply -f ${quote(rbacFile)}`].join(' && '),
       ...(velero?.commands ?? []),
     ],
     notes: [

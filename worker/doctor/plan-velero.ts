@@ -28,7 +28,7 @@ export interface VeleroPlan {
   readonly roleArn: string;
   /** Contents by path. */
   readonly files: Readonly<Record<string, string>>;
-  /** They need the stack, and the namespace of the RBAC file. */
+  /** They need the stack, and Velero's namespace. */
   readonly commands: readonly string[];
   readonly notes: readonly string[];
 }

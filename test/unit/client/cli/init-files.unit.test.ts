@@ -75,8 +75,7 @@ it('says whose credentials the commands need only if there are several accounts'
   expect(listComments('444455556666')[0]).toContain('444455556666');
 });
 
-it('creates the namespace of a new Velero before its Roles', () => {
-  const listKinds = (isNew) =>
-    parseAllDocuments(renderRbac(['cluster-backup'], 'velero', isNew)).map((document) => document.get('kind'));
-  expect(listKinds(true)).toEqual(['Namespace', ...listKinds(false)]);
+it('writes an RBAC file whose deletion removes nothing but permissions', () => {
+  const kinds = parseAllDocuments(renderRbac(['cluster-backup'], 'velero')).map((document) => document.get('kind'));
+  expect(new Set(kinds)).toEqual(new Set(['ClusterRole', 'ClusterRoleBinding', 'Role', 'RoleBinding']));
 });
