@@ -28,6 +28,8 @@ interface Recovery {
   readonly usually?: readonly Feature[];
   /** The checks of the cluster that it depends on, besides those that every recovery needs. */
   readonly checks: readonly string[];
+  /** Those that it also depends on if the cluster is self-managed. */
+  readonly hostChecks?: readonly string[];
   /** An optional setting without which it does not apply. */
   findUnset?(installation: Installation): Omit<Cause, 'works'> | false;
 }
@@ -45,7 +47,12 @@ const findNoTemporal: NonNullable<Recovery['findUnset']> = ({ hasTemporal }) =>
   };
 
 const recoveries: readonly Recovery[] = [
-  { command: 'recover cluster', features: ['cluster-recovery'], checks: [...volumeChecks, groups] },
+  {
+    command: 'recover cluster',
+    features: ['cluster-recovery'],
+    checks: [...volumeChecks, groups],
+    hostChecks: [agents],
+  },
   { command: 'recover pvc', features: ['volume-rebind'], checks: volumeChecks },
   { command: 'recover pvc (from a file backup)', features: ['volume-rebind', 'claim-staging'], checks: [velero] },
   { command: 'recover nodes', features: ['node-replacement'], checks: [groups] },
@@ -144,11 +151,14 @@ function listPermissionCauses({ features, usually = [], checks }: Recovery, inst
   return [{ works: 'unknown', reason: 'its permissions were not checked', fix: 'Fix the failed checks above.' }];
 }
 
-function listFailedChecks({ features, checks }: Recovery, { name, findings }: Installation): Cause[] {
+function listFailedChecks({ features, checks, hostChecks = [] }: Recovery, { name, findings }: Installation): Cause[] {
   const inCluster = (check: string): string => `cluster ${name}: ${check}`;
   // An etcd restore is for a cluster whose API server is down.
   const common = commonChecks.filter((check) => check !== 'API' || !features.includes('etcd-restore'));
-  const relevant = [...(features.length === 0 ? [] : [...common, ...checks].map(inCluster)), ...serviceChecks];
+  const relevant = [
+    ...(features.length === 0 ? [] : [...common, ...checks, ...hostChecks].map(inCluster)),
+    ...serviceChecks,
+  ];
   // A warning of another check is advice, and stops no recovery.
   const strict = [ebs, velero, agents].map(inCluster);
   return relevant

@@ -59,6 +59,12 @@ describe('the answer for a command', () => {
     });
   });
 
+  it('does not promise a cluster recovery without the host agents', async () => {
+    const found = await check(() => true, {}, [warn('cluster prod: host agents', 'none on cp-1', 'Start the agent.')]);
+    expect(found['recover cluster']).toMatchObject({ works: 'no', fix: 'Start the agent.' });
+    expect(found['recover pvc'].works).toBe('yes');
+  });
+
   it('counts a feature that was granted later', async () => {
     const found = await check(() => true, { features: ['zone-evacuation'] }, [
       ok('cluster prod: Auto Scaling groups', ''),
