@@ -180,7 +180,7 @@ function isStopped({ machine }: NodeClaimState): boolean {
 const explanations = {
   'not-deleted': {
     cause: 'not deleted',
-    next: 'Start node-replacement again.',
+    next: 'Run `rekindle recover nodes` again.',
   },
   'no-controller': {
     cause: 'deleted, but Karpenter has not reacted',
@@ -188,7 +188,7 @@ const explanations = {
   },
   'zonal-shift': {
     cause: 'deleted, but in a zone with an active zonal shift, where Karpenter does not terminate instances',
-    next: 'Karpenter terminates the instances when the zonal shift ends (`aws arc-zonal-shift list-zonal-shifts`). Until then they count toward the NodePool limits. To free pods from an impaired instance sooner, terminate it yourself and start node-replacement again.',
+    next: 'Karpenter terminates the instances when the zonal shift ends (`aws arc-zonal-shift list-zonal-shifts`). Until then they count toward the NodePool limits. To free pods from an impaired instance sooner, terminate it yourself and run `rekindle recover nodes` again.',
   },
   draining: {
     cause: 'deleted, and Karpenter is waiting for pods or volumes to leave the node',

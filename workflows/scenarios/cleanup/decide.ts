@@ -51,7 +51,10 @@ export function decide(admitted: Admitted<CleanupInput>, facts: CleanupFacts, no
   if (reasons.length > kept.length)
     kept.push(`Kept ${reasons.length - kept.length} more. Select a namespace to list them`);
   const found = `finished recoveries have left ${plural(facts.leftovers.length, 'item')} in ${cluster}`;
-  if (due.length === 0) return { kind: 'nothing-to-do', code: 'nothing-to-clean-up', message: found, notes: kept };
+  if (due.length === 0) {
+    const message = facts.leftovers.length === 0 ? found : `${found}, but none can be deleted yet`;
+    return { kind: 'nothing-to-do', code: 'nothing-to-clean-up', message, notes: kept };
+  }
   const work = {
     place: getPlace(admitted),
     leftovers: due.map(({ kind, id, namespace, pvc }) => ({ kind, id, namespace, pvc })),

@@ -187,7 +187,7 @@ async function stagingOf(
 export function restoreTestChecks({ tested }: Pick<BackupStepState, 'tested'>): Check[] {
   if (tested === undefined) return [];
   const { claim, outcome, detail } = tested;
-  const next = `Fix the cause, then start cluster-backup with \`restoreTest: ${claim}\`.`;
+  const next = `Fix the cause, then run \`rekindle start cluster-backup --restore-test ${claim}\`.`;
   return [
     check(`restore test of PVC ${claim}`, 'a scratch namespace', async () => ({
       outcome,

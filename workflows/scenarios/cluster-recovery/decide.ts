@@ -52,7 +52,7 @@ export function decide(
       kind: 'refuse',
       code: 'option-not-supported',
       message: 'nothing is lost, and cluster-recovery does not roll back healthy data to asOf',
-      next: 'Run namespace-restore or volume-rebind with `asOf` for the data that you want to roll back.',
+      next: 'Run `rekindle recover namespace` or `rekindle recover pvc` with `--as-of` for the data that you want to roll back.',
     };
   }
   if (work.layers.length === 0 && facts.selectionProblem !== undefined && input.namespaces === undefined) {

@@ -102,7 +102,7 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
 function adviseWithoutHealthyMember(hosts: readonly HostFacts[]): string {
   return hosts.length === 0
     ? 'Start the agent on at least one control-plane host (check `systemctl status rekindle-agent`), then start again.'
-    : 'Run etcd-restore to diagnose and repair etcd, then start the backup again.';
+    : 'Run `rekindle recover etcd` to diagnose and repair etcd, then start the backup again.';
 }
 
 /** Prefers a healthy follower, to keep the load off the leader. */

@@ -101,7 +101,7 @@ function chooseRemedy(
         .filter(runsWithoutDataDirectory)
         .map(({ host }) => host)
         .join(', ')}`,
-      'Do not restart etcd. Run etcd-backup now to save the current data, then start etcd-restore again with `force`.',
+      'Do not restart etcd. Run `rekindle start etcd-backup` now to save the current data, then `rekindle recover etcd --force`.',
     );
   }
   const slow = slowDisks(facts.disks);

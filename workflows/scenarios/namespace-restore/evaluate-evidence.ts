@@ -48,18 +48,19 @@ export function evaluateReady(
 ): CheckResult {
   const resting =
     idle.length === 0 ? [] : [`not verified, because they run no pods in the backup either: ${idle.join('; ')}`];
+  const hasFailed = missing.length + others.missing.length > 0;
   const detail = [
     ...(expected > 0 || others.ready + others.missing.length === 0 ? [`${ready} of ${expected} ready`] : []),
     ...missing,
     ...others.missing,
-    ...(others.ready === 0
+    ...(others.ready === 0 || hasFailed
       ? []
       : [
-          `${plural(others.ready, 'custom controller or Service', 'custom controllers or Services')} with the expected pods and addresses`,
+          `${plural(others.ready, 'custom controller or Service has', 'custom controllers or Services have')} the expected pods and addresses`,
         ]),
     ...resting,
   ].join('; ');
-  if (missing.length + others.missing.length > 0) return { outcome: 'disproved', detail, ...(next && { next }) };
+  if (hasFailed) return { outcome: 'disproved', detail, ...(next && { next }) };
   // The drill reports each untestable workload in a check of its own.
   const checked = ready + idleCount + untestable.length;
   return ready + idleCount + others.ready > 0 && checked >= expected

@@ -120,7 +120,7 @@ export function toAdvice(advice: string | GapAdvice): GapAdvice {
   return typeof advice === 'string' ? { next: advice } : advice;
 }
 
-export function adviseBackup(next = 'Start cluster-backup.'): GapAdvice {
+export function adviseBackup(next = 'Run `rekindle start cluster-backup`.'): GapAdvice {
   return { next, scenario: 'cluster-backup' };
 }
 

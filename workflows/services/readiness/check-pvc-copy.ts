@@ -28,7 +28,7 @@ export function checkPvcCopy(
   if (source !== undefined && preview === undefined)
     return unread('the backup of its namespace was not checked', {
       because: 'there are too many backups',
-      next: 'Start cluster-backup.',
+      next: 'Run `rekindle start cluster-backup`.',
     });
   if (preview?.volumes.kind === 'silence')
     return unread(`the volume info of ${preview.name} could not be read`, preview.volumes);

@@ -91,7 +91,7 @@ function formatStrictest(targets: readonly string[], getRpo: (target: string) =>
 function notInEc2(volumes: readonly CriticalVolume[]): Outlook | null {
   const names = volumes.filter(({ tags }) => tags === null).map(({ claim }) => claim);
   if (names.length === 0) return null;
-  const next = 'Start a dry run of volume-rebind for each PVC.';
+  const next = 'Run `rekindle recover pvc NAME -n NAMESPACE --dry-run` for each PVC.';
   return outlook('unknown', `EC2 did not return the volumes of ${listNames(names)}`, next, names);
 }
 
@@ -195,7 +195,7 @@ function evaluateEvacuation(
       return outlook(
         'gap',
         `${listNames(unsaved)} could not be moved: no EBS snapshot exists`,
-        adviseBackup('Start cluster-backup with EBS snapshots.'),
+        adviseBackup('Run `rekindle start cluster-backup` with a policy that takes EBS snapshots.'),
         unsaved,
       );
     if (late.length > 0) {
@@ -249,7 +249,7 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
         ? outlook(
             'gap',
             detail,
-            adviseBackup('Start cluster-backup with a policy that has `copies`, and check its report.'),
+            adviseBackup('Run `rekindle start cluster-backup` with a policy that has `copies`, and check its report.'),
             missing,
           )
         : outlook(

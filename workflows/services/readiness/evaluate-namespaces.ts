@@ -29,7 +29,7 @@ const mostNamed = 3;
 
 const restoreIt: GapAdvice = {
   scenario: 'recovery-drill',
-  next: 'Start recovery-drill. Alternatively, list it in `namespaces` of a cross-cluster-restore, or of a namespace-restore with `namespaceMapping`.',
+  next: 'Run `rekindle start recovery-drill`, or restore a copy with `rekindle recover namespace NAME --namespace-mapping NAME=COPY`. A restore into another cluster also counts.',
 };
 
 /** Work in progress, which is no finding. */
@@ -154,7 +154,7 @@ function findOverdue({ working, inProgress }: NamespaceScope, source: CheckedBac
 function checkRestorable(scope: NamespaceScope, { name: backup }: CheckedBackup): Answer[] {
   const { name, preview } = scope;
   if (preview === undefined) {
-    const next = 'Start a dry run of namespace-restore for it.';
+    const next = 'Run `rekindle recover namespace NAME --dry-run` for it.';
     return [unread('its backup was not checked', { because: 'there are too many backups', next })];
   }
   const { plan, volumes, unserved = [] } = preview;

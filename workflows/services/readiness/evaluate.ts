@@ -85,7 +85,7 @@ function evaluateEtcd(etcd: EtcdPreview, facts: ReadinessFacts, now: number): An
       }),
       proved: checkRecentRestore(
         provedAt,
-        { scenario: 'etcd-backup', next: 'Start etcd-backup, which test-restores its snapshot.' },
+        { scenario: 'etcd-backup', next: 'Run `rekindle start etcd-backup`, which test-restores its snapshot.' },
         now,
       ),
     },
@@ -190,17 +190,18 @@ function withTest(target: AnsweredTarget, { tests }: BackupPreviews, now: number
     return isGood
       ? amended(incomplete('restore tests', `its restore tests could not be read (${tests.because})`, tests.next))
       : target;
+  const retestCommand = '`rekindle start cluster-backup --restore-test NAMESPACE/PVC`';
   const test = tests.answer
     .filter((one) => 'claim' in one)
     .find(({ claim, at }) => claim === name && Date.parse(at) <= now);
   if (test === undefined) {
     const problem = tests.answer.find((one) => 'unreadable' in one);
     if (problem === undefined || !isGood) return target;
-    const retest = adviseBackup('Start cluster-backup with the PVC as `restoreTest`.');
+    const retest = adviseBackup(`Run ${retestCommand}.`);
     return amended(incomplete('restore tests', `a restore test result cannot be read (${problem.unreadable})`, retest));
   }
   if (test.outcome === 'proved') return { ...target, provedAt: test.at > (provedAt ?? '') ? test.at : provedAt };
-  const next = adviseBackup('Fix the cause, then start cluster-backup with the PVC as `restoreTest`.');
+  const next = adviseBackup(`Fix the cause, then run ${retestCommand}.`);
   if (test.outcome === 'disproved') {
     const failed = no(`its restore test from ${test.backup} failed (${test.detail})`, next);
     return amended(

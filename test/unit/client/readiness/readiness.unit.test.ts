@@ -130,7 +130,7 @@ describe('what a person reads', () => {
     const lines = renderReadiness(evaluateReadiness('prod', { ...facts, proofs: [] }, now), plain);
     expect(lines[0]).toMatch(/^prod: partly ready, \d\d of 100 points, at 2026-01-01 05:17 UTC$/);
     expect(lines).toContain('namespace production, namespace staging');
-    expect(lines.join('\n')).toMatch(/no successful restore is on record\n {2}Start recovery-drill/);
+    expect(lines.join('\n')).toMatch(/no successful restore is on record\n {2}Run `rekindle start recovery-drill`/);
     expect(lines.join('\n')).toMatch(/namespace production +partly ready +new +3 h +never/);
   });
 });

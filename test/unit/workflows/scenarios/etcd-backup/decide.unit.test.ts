@@ -95,7 +95,7 @@ describe('no backup', () => {
     const nobody = verdict({ hosts: silent('one', 'two', 'three'), etcd: null });
     expect(nobody).toMatchObject({ next: expect.stringContaining('Start the agent') });
     expect(verdict({ etcd: { ...split, statuses } })).toMatchObject({
-      next: expect.stringContaining('Run etcd-restore'),
+      next: expect.stringContaining('rekindle recover etcd'),
     });
     const bucketless = verdict({ controlPlane: { ...controlPlane, bucket: null } });
     expect(bucketless).toMatchObject({ next: expect.stringContaining('`buckets.etcd`') });
