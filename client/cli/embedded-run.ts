@@ -18,7 +18,7 @@ import { Steering } from '../recoveries/steering.ts';
 import { openSession, type Session, withSession } from '../session.ts';
 import { awaitsOperator, type FollowOutcome, follow } from './follow.ts';
 import { deadlineOf, embeddedLimits, type RecoveryOptions, type UnfinishedOptions } from './options.ts';
-import { createScreen, describeNextStep, exitCode, withRunCommands } from './outcome.ts';
+import { createScreen, describeNextStep, exitCode, printDryRunPlan, withRunCommands } from './outcome.ts';
 import { display, printJson, printStderr, printText, UsageError } from './output.ts';
 import { createPainter, type Painter } from './painters.ts';
 import { promptOperator } from './prompt.ts';
@@ -129,14 +129,11 @@ async function recover(
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
   // The last frame has shown the result.
   if (screen.size() !== null && !display.isVerbose) return;
-  const labelled = {
-    workflowId,
-    recoveryId: followed.last?.recoveryId ?? runId,
-    slug: scenario.slug,
-    plan: followed.last?.plan ?? null,
-  };
-  printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
-  printText(renderResult(printable(result), screen.style, labelled).join('\n'));
+  const last = withRunCommands(followed.last);
+  if (display.isVerbose) printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
+  else if (result.status === 'planned') printDryRunPlan(last, screen);
+  const ended = last ?? { workflowId, recoveryId: runId, slug: scenario.slug, plan: null };
+  printText(renderResult(printable(result), screen.style, printable(ended)).join('\n'));
 }
 
 /**

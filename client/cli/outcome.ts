@@ -11,7 +11,7 @@ import { followWithPrompts, type Prompt } from './follow-with-prompts.ts';
 import { display, type OutputOptions, printJson, printStderr, printText, printWrapped, styleOf } from './output.ts';
 import { createPainter, type Painter, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
-import { renderBriefPlan, renderPlan } from './render/plan.ts';
+import { renderLoggedPlan } from './render/plan.ts';
 import { renderResult } from './render/result.ts';
 
 /** The worker that finished the recovery may be restarting. */
@@ -47,11 +47,7 @@ export async function followToEnd(
   const left = ended instanceof ClientError || ended.kind === 'ended' ? null : ended;
   const result = ended instanceof ClientError || ended.kind === 'left' ? null : ended.result;
   const last = ended instanceof ClientError ? null : ended.last;
-  if (!json && result?.status === 'planned' && last?.plan) {
-    const [plan, source] = printable([last.plan, last] as const);
-    if (display.isVerbose) printWrapped(renderPlan(plan, screen.style, source));
-    else if (screen.size() === null) printWrapped(renderBriefPlan(plan, screen.style, source, Infinity));
-  }
+  if (!json && result?.status === 'planned') printDryRunPlan(last, screen);
   if (json) {
     const report = await fetchReport(recoveries, workflowId, runId);
     const ids = { workflowId, runId: runId ?? report?.runId ?? null };
@@ -74,6 +70,14 @@ export async function followToEnd(
   const because = left.why === 'person' ? 'waiting for an operator' : '--timeout expired';
   printStderr(`\n${because}; the recovery continues. Follow it: rekindle watch ${workflowId}`);
   process.exitCode = leftRunning[left.why];
+}
+
+/** A terminal's last frame has already shown the brief plan. */
+export function printDryRunPlan(last: Progress | null, screen: Screen): void {
+  if (!last?.plan) return;
+  const [plan, source] = printable([last.plan, last] as const);
+  if (display.isVerbose || screen.size() === null)
+    printWrapped(renderLoggedPlan(plan, screen.style, source, display.isVerbose));
 }
 
 /** 1 for a run without a result. */

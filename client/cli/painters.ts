@@ -26,7 +26,7 @@ export function createPainter(screen: Screen): Painter {
   return screen.size() === null ? new LogPainter(screen) : new TerminalPainter(screen);
 }
 
-/** The state of a recovery on a terminal. */
+/** The state of a recovery, in full with `--verbose`. */
 export function renderFrame(progress: Progress, screen: Screen): string[] {
   const { style, withCommands } = screen;
   const [shown, width] = [printable(progress), screen.size()?.columns ?? Infinity];
@@ -84,9 +84,9 @@ class LogPainter implements Painter {
 
   paint(progress: Progress): void {
     const shown = printable(progress);
-    const { style } = this.#screen;
+    const { style, withCommands } = this.#screen;
     this.#troubled = false;
-    this.#write(renderChanges(this.#before, shown, style, this.#screen.withCommands));
+    this.#write(renderChanges(this.#before, shown, style, { withCommands, isVerbose: display.isVerbose }));
     this.#before = shown;
     const now = Date.now();
     if (now - this.#wroteAt >= LogPainter.heartbeatMs) this.#write([heartbeat(shown, now, style)]);

@@ -8,7 +8,7 @@ import { ClientError } from '../recoveries/client-error.ts';
 import type { RunReader, Steerer } from '../recoveries/recovery-source.ts';
 import { display, printStderr, printWrapped, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
-import { renderBriefPlan, renderPlan } from './render/plan.ts';
+import { renderBriefPlan, renderLoggedPlan, renderPlan } from './render/plan.ts';
 
 /** The blank lines around a plan, and the question. */
 const promptLines = 3;
@@ -90,17 +90,12 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
   };
 }
 
-/** The summary of the plan, for a prompt on standard error. */
+/** The summary of the plan, for standard error. */
 export function fitPlan(plan: Plan, progress: Progress): string[] {
-  if (display.isVerbose) return renderPlan(printable(plan), styleOf(process.stderr), printable(progress));
-  const { columns, rows } = process.stderr;
-  return renderBriefPlan(
-    printable(plan),
-    styleOf(process.stderr),
-    printable(progress),
-    columns || 80,
-    (rows || 30) - promptLines,
-  );
+  const { columns, rows, isTTY } = process.stderr;
+  const [shown, style, source] = [printable(plan), styleOf(process.stderr), printable(progress)];
+  if (display.isVerbose || !isTTY) return renderLoggedPlan(shown, style, source, display.isVerbose);
+  return renderBriefPlan(shown, style, source, columns || 80, (rows || 30) - promptLines);
 }
 
 type ProgressReader = Pick<RunReader, 'progress'>;

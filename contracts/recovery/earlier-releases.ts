@@ -276,6 +276,12 @@ export function findRestoredPvc(target: string): string | undefined {
   return /^claim (\S+)$/.exec(target)?.[1];
 }
 
+/** A run's target as text. The stored one says `claim`, which programs parse. */
+export function labelTarget(target: string): string {
+  const pvc = findRestoredPvc(target);
+  return pvc === undefined ? target : `PVC ${pvc}`;
+}
+
 /** For the target of a restore into another cluster. */
 export function isRestoredFrom(target: string, cluster: string): boolean {
   return target.endsWith(` of ${cluster}`);

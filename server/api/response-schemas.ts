@@ -254,6 +254,7 @@ export const backups = z.object({
             kind: z.string(),
             name: z.string(),
             claim: z.string().nullable().describe('The PVC as `namespace/name`. Null for a namespace backup.'),
+            backup: z.string().optional().describe('The Velero backup that took an EBS snapshot, if that is known.'),
             takenAt: time.nullable(),
             domain: z
               .string()

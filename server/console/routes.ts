@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { subjectOf } from '../../client/recoveries/scenario-input.ts';
 import { fromMarkdown } from '../../client/reports/html/from-markdown.ts';
 import type { Shown } from '../../client/reports/html/html.ts';
+import { labelTarget } from '../../contracts/recovery/earlier-releases.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
@@ -83,7 +84,7 @@ export const routes: readonly ConsoleRoute[] = [
       uiAddress: parts.uiAddress(workflowId),
     };
     return {
-      title: `${progress.slug}: ${progress.target}`,
+      title: `${progress.slug}: ${labelTarget(progress.target)}`,
       content: recoveryPage(shown),
       live: status === 'running',
       hasTextField: hasCommentField(shown),

@@ -104,10 +104,9 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
     const asked = shown.standstill === 'awaiting-approval';
     const plan = shown.plan === null || asked ? [] : ['', ...renderPlan(shown.plan, style, shown)];
     const end = failure === null ? [] : ['', style.bad(printable(failure))];
-    const isBrief = process.stdout.isTTY && !display.isVerbose;
-    const state = isBrief
-      ? renderFrame(progress, createScreen(process.stdout))
-      : [...renderProgress(shown, Date.now(), style), ...plan];
+    const state = display.isVerbose
+      ? [...renderProgress(shown, Date.now(), style), ...plan]
+      : renderFrame(progress, createScreen(process.stdout));
     printWrapped([...state, ...end]);
   }
   const ended = progress?.result?.status ?? listed.result;

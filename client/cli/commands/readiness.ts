@@ -21,7 +21,7 @@ import {
 import { printable } from '../render/format.ts';
 import { renderOpenFindings } from '../render/open-findings.ts';
 import { renderReadiness } from '../render/readiness.ts';
-import { renderFixes, renderLosses } from '../render/readiness-answer.ts';
+import { renderFixes, renderLosses, renderVerdict } from '../render/readiness-answer.ts';
 
 interface ReadinessOptions extends OutputOptions, CheckOptions {
   readonly page?: string;
@@ -79,6 +79,7 @@ function render(found: ClusterReadiness, { eks, context, region }: CheckOptions)
   );
   const initCommand = flags.length === 0 ? undefined : `rekindle init ${flags.join(' ')}`;
   return [
+    ...(display.isVerbose ? [] : renderVerdict(found, style)),
     ...renderLosses(found, style),
     ...(display.isVerbose ? renderReadiness(found, style) : renderFixes(found, style, initCommand)),
   ];

@@ -174,7 +174,7 @@ async function readPlan(
   }
   const details = renderPlan(printable(plan), styleOf(process.stderr), printable(progress));
   if (process.stdin.isTTY !== true) {
-    printStderr(details.join('\n'));
+    printWrapped(fitPlan(plan, progress), process.stderr);
     throw new UsageError(
       `--plan is required without a terminal. After reviewing the plan, run: rekindle approve ${workflowId} --plan ${plan.hash}`,
     );

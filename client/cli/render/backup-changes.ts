@@ -62,7 +62,11 @@ function listRows({ removed, volumes, images, modified, added }: BackupInterval)
       'image',
       `${kind} ${name}, container ${container}: ${from ?? 'none'} -> ${to ?? 'none'}`,
     ]),
-    ...modified.map(({ kind, name, fields }) => ['modified', `${kind} ${name}: ${fields.join(', ')}`]),
+    ...modified.flatMap(({ kind, name, fields }) => {
+      const hasImageRow = images.some((one) => one.kind === kind && one.name === name);
+      const others = fields.filter((field) => !hasImageRow || !/[cC]ontainers\[\d+\]\.image$/.test(field));
+      return others.length === 0 ? [] : [['modified', `${kind} ${name}: ${others.join(', ')}`]];
+    }),
     ...added.map(({ kind, name }) => ['added', `${kind} ${name}`]),
   ];
 }

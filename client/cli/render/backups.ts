@@ -94,11 +94,11 @@ function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style
 }
 
 function rowOf(point: RestorePoint): string[] {
-  const { kind, maker, claim, namespaces, name, takenAt, ageSeconds, sizeBytes, usable, because, provedAt } = point;
+  const { claim, namespaces, name, takenAt, ageSeconds, sizeBytes, usable, because, provedAt } = point;
   return [
     takenAt === null ? 'unknown' : formatTime(takenAt),
     ageSeconds === null ? '' : duration(ageSeconds),
-    maker === null ? pointKinds[kind] : `${pointKinds[kind]} (${snapshotMakers[maker]})`,
+    describeKind(point),
     claim ?? (namespaces.join(' ') || 'unknown'),
     name,
     placeOf(point),
@@ -106,6 +106,11 @@ function rowOf(point: RestorePoint): string[] {
     usable ? (because === null ? 'yes' : 'see note') : 'NO',
     provedAt === null ? 'never' : formatMinute(provedAt),
   ];
+}
+
+function describeKind({ kind, maker, backup }: RestorePoint): string {
+  if (backup !== undefined) return `${pointKinds[kind]} (backup ${backup})`;
+  return maker === null ? pointKinds[kind] : `${pointKinds[kind]} (${snapshotMakers[maker]})`;
 }
 
 function placeOf({ region, account, bucket, driver }: RestorePoint): string {

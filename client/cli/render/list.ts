@@ -1,3 +1,4 @@
+import { labelTarget } from '../../../contracts/recovery/earlier-releases.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { adviceFor } from '../../../contracts/recovery/unreadable.ts';
 import { duration } from '../../../lib/text.ts';
@@ -11,7 +12,7 @@ export function renderListed(recovery: ListedRecovery, now: number, lastStep: st
   const facts = [
     ['workflow', workflowId],
     ['scenario', scenario],
-    ['target', target === '' ? cluster : `${target} on ${cluster}`],
+    ['target', target === '' ? cluster : `${labelTarget(target)} on ${cluster}`],
     ['state', stateOf(recovery)],
     ...(lastStep === null ? [] : [['last step', lastStep]]),
     ['started', utc(startedAt)],
@@ -34,7 +35,7 @@ export function renderList(recoveries: readonly ListedRecovery[], now: number, w
       recovery.unverified === undefined ? stateOf(recovery) : `${stateOf(recovery)} (not verified)`,
       utc(recovery.startedAt),
       took(recovery, now),
-      recovery.target,
+      labelTarget(recovery.target),
     ]),
   ];
   const notes = recoveries.flatMap(({ workflowId, status, unreadable }) =>

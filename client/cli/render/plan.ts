@@ -58,6 +58,11 @@ export function renderBriefPlan(
   return lines;
 }
 
+/** For a pipe or a log, which has no width or height. */
+export function renderLoggedPlan(plan: Plan, style: Style, source: PlanSource, isVerbose: boolean): string[] {
+  return isVerbose ? renderPlan(plan, style, source) : renderBriefPlan(plan, style, source, Infinity);
+}
+
 /** The whole plan: the summary, then preconditions, warnings, and each step's effect and rollback. */
 export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): string[] {
   const summary = summarizePlan(plan, source);

@@ -1,4 +1,4 @@
-import { labelStep } from '../../../contracts/recovery/earlier-releases.ts';
+import { labelStep, labelTarget } from '../../../contracts/recovery/earlier-releases.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import {
   type ChildProgress,
@@ -12,7 +12,7 @@ import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
-import { renderBriefPlan, renderPlan } from './plan.ts';
+import { renderBriefPlan, renderLoggedPlan, renderPlan } from './plan.ts';
 import { renderResult } from './result.ts';
 import { hang, wrapLines } from './wrap.ts';
 
@@ -26,7 +26,7 @@ const marks: Readonly<Record<StepState, string>> = {
   left: '=',
 };
 
-/** The state of a recovery for a terminal, without the details of what has gone well. */
+/** The state of a recovery, without the details of what has gone well. */
 export function renderBriefProgress(
   progress: Progress,
   now: number,
@@ -69,7 +69,7 @@ function briefStepLines({ steps, children = [] }: Progress, now: number, style: 
   });
 }
 
-/** The whole state of a recovery, for `--verbose` and pipes. `now` in milliseconds since the epoch. */
+/** The whole state of a recovery, for `--verbose`. `now` in milliseconds since the epoch. */
 export function renderProgress(progress: Progress, now: number, style: Style, withCommands = true): string[] {
   const { plan, result } = progress;
   return [
@@ -85,7 +85,7 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
 
 /** Scenario, target, state, elapsed time and estimate. */
 export function headline(progress: Progress, now: number, style: Style): string {
-  return `${style.bold(progress.slug)} ${progress.target || progress.cluster}: ${describeState(progress, now, style)}`;
+  return `${style.bold(progress.slug)} ${labelTarget(progress.target) || progress.cluster}: ${describeState(progress, now, style)}`;
 }
 
 function describeState(progress: Progress, now: number, style: Style): string {
@@ -166,8 +166,18 @@ export function renderNextActions(progress: Progress, style: Style, withCommands
   return standstill === 'paused' ? ['', `next: rekindle resume ${workflowId}`] : [];
 }
 
+interface LogOptions {
+  readonly withCommands?: boolean | undefined;
+  readonly isVerbose?: boolean;
+}
+
 /** Log lines for the changes between two progress snapshots. `before` is null at first. */
-export function renderChanges(before: Progress | null, after: Progress, style: Style, withCommands = true): string[] {
+export function renderChanges(
+  before: Progress | null,
+  after: Progress,
+  style: Style,
+  options: LogOptions = {},
+): string[] {
   const noted = newEntries(before?.timeline ?? [], after.timeline).map(({ at, what, actor }) => ({
     at,
     line: actor === null ? what : `${actor}: ${what}`,
@@ -180,7 +190,7 @@ export function renderChanges(before: Progress | null, after: Progress, style: S
       line: `${title} (${target})${formatTotalRemaining(after)}`,
     }));
   const lines = [...noted, ...begun].sort((left, right) => left.at - right.at);
-  return [...lines.map(({ at, line }) => `${clock(at)} ${line}`), ...renderNewWait(before, after, style, withCommands)];
+  return [...lines.map(({ at, line }) => `${clock(at)} ${line}`), ...renderNewWait(before, after, style, options)];
 }
 
 /** The timeline of a final report also has the entries of child recoveries, so it does not always extend the live one. */
@@ -199,14 +209,16 @@ export function heartbeat(progress: Progress, now: number, style: Style): string
 }
 
 /** The plan and next commands, printed once each time the recovery starts to wait for an operator. */
-function renderNewWait(before: Progress | null, after: Progress, style: Style, withCommands: boolean): string[] {
+function renderNewWait(before: Progress | null, after: Progress, style: Style, options: LogOptions): string[] {
+  const { withCommands, isVerbose = false } = options;
   const { standstill, plan, operatorRequest } = after;
   const same =
     before?.standstill === standstill &&
     before?.plan?.hash === plan?.hash &&
     before?.operatorRequest?.since === operatorRequest?.since;
   if (standstill === null || same) return [];
-  const asked = standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style, after)] : [];
+  const isAsked = standstill === 'awaiting-approval' && plan !== null;
+  const asked = isAsked ? ['', ...renderLoggedPlan(plan, style, after, isVerbose)] : [];
   return [...asked, ...renderNextActions(after, style, withCommands)];
 }
 

@@ -12,15 +12,30 @@ import { readinessLabels } from './readiness.ts';
 const maxFixes = 3;
 const maxUrgent = 10;
 
+const meanings = {
+  nothing: 'no data would be lost',
+  everything: 'there is no copy to restore',
+  'stays down': 'the recovery would be refused, or would not start the pods',
+  unknown: 'it could not be checked',
+  '-': 'it has no PVC',
+} as const;
+
+export function renderVerdict({ cluster, readiness }: ClusterReadiness, style: Style): string[] {
+  return [`${style.bold(cluster)}: ${readinessLabels[readiness]}`, ''];
+}
+
 export function renderLosses({ cluster, applications = [], protection }: ClusterReadiness, style: Style): string[] {
   if (applications.length === 0) return [];
   const rows = applications.map(({ name, volume, namespace, zone, region }) => [
     `  ${name}`,
     ...[volume, namespace, zone, region].map(formatLoss),
   ]);
+  const cells = new Set(rows.flatMap(([, ...losses]) => losses));
+  const legend = Object.entries(meanings).filter(([cell]) => cells.has(cell));
   return [
     style.bold(`What each application on ${cluster} would lose today, with the loss of its:`),
     ...columns([['', 'volume', 'namespace', 'zone', 'region'], ...rows]),
+    ...legend.map(([cell, meaning]) => `  "${cell}": ${meaning}`),
     '',
     ...(protection === undefined ? [] : renderStates(protection, style)),
   ];
@@ -42,10 +57,7 @@ export function renderFixes(found: ClusterReadiness, style: Style, initCommand?:
     fixes.length > first.length
       ? `${plural(fixes.length - first.length, 'more finding')} and the details`
       : 'the details';
-  return [
-    ...first.flatMap((fix, index) => renderGap(fix, index + 1, style)),
-    `${style.bold(found.cluster)}: ${readinessLabels[found.readiness]}. Add --verbose for ${rest}.`,
-  ];
+  return [...first.flatMap((fix, index) => renderGap(fix, index + 1, style)), `Add --verbose for ${rest}.`];
 }
 
 /** Urgent findings come first, then what cannot be recovered, then what one command fixes, and a missing drill last. */

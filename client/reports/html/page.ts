@@ -36,6 +36,7 @@ caption { text-align: left; padding: .25rem 0; }
 th, td { text-align: left; vertical-align: top; padding: .4rem .75rem .4rem 0; border-bottom: 1px solid var(--line); }
 thead th { color: var(--quiet); font-weight: 600; overflow-wrap: normal; }
 tbody th { font-weight: 600; min-width: 8rem; }
+@media (min-width: 60rem) { td[data-column=Target] { min-width: 13.5rem; } }
 svg { display: block; width: 100%; overflow: hidden; font: 13px system-ui, sans-serif; margin: .75rem 0; }
 svg text { fill: var(--text); }
 svg .tick { fill: var(--quiet); font-size: 12px; }

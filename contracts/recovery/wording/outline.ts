@@ -95,7 +95,7 @@ function describeRestoreLoss({ cause, source, dataAt }: RestoreOutline, loss: st
   if (source.kind === 'volume')
     return cause === 'rollback' ? 'The writes to the current volume, which is kept' : undefined;
   if (dataAt === null || loss === undefined) return undefined;
-  return `${loss}: ${cause === 'objects-lost' ? 'their changes' : 'all writes'} since ${formatTime(dataAt)}`;
+  return `${loss}: ${cause === 'objects-lost' ? 'all changes' : 'all writes'} since ${formatTime(dataAt)}`;
 }
 
 /** Nothing is permanent: the current volumes and objects are kept, so an undo can be undone. */

@@ -2,6 +2,7 @@ import type { ListedRecovery } from '../../../client/recoveries/listed-recovery.
 import { type Html, html } from '../../../client/reports/html/html.ts';
 import { type Badge, badge } from '../../../client/reports/html/page.ts';
 import { resultBadge, unverifiedBadge } from '../../../client/reports/html/words.ts';
+import { labelTarget } from '../../../contracts/recovery/earlier-releases.ts';
 
 const waitBadges: Readonly<Record<string, Badge>> = {
   'awaiting-approval': { mark: '!', word: 'Awaiting approval', tone: 'warn' },
@@ -34,7 +35,7 @@ export function stateCell({
 }
 
 export function recoveryTitle({ scenario, target, cluster }: ListedRecovery): string {
-  return `${scenario}: ${target || cluster}`;
+  return `${scenario}: ${labelTarget(target) || cluster}`;
 }
 
 /** The run ended without a result, or with a result that leaves something broken. */

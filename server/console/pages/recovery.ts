@@ -5,6 +5,7 @@ import { badge, list, section, table, warning } from '../../../client/reports/ht
 import { outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { NextAction } from '../../../contracts/recovery/advice.ts';
+import { labelTarget } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
@@ -44,7 +45,7 @@ export function recoveryPage({ progress, status, trouble, caller, csrf, after, u
   const address = recoveryPath(workflowId);
   const isDryRun = progress.result?.status === 'planned';
   const isAsked = !over && standstill === 'awaiting-approval';
-  return html`<div class="recovery"><h1>${slug}: ${target || cluster}</h1>
+  return html`<div class="recovery"><h1>${slug}: ${labelTarget(target) || cluster}</h1>
 <p class="changed problem" role="status">This recovery has changed. Copy your comment, then <a href="${address}">reload the page</a>.</p>
 ${over ? '' : pendingActionForm(progress, caller, csrf)}${isDryRun && plan !== null ? dryRunSection(plan, progress) : ''}${after}
 ${plan !== null && (isAsked || isDryRun) ? planDetails(plan) : ''}

@@ -67,6 +67,8 @@ export interface RestorePoint {
   readonly name: string;
   /** The tool that created an EBS snapshot; null for other kinds. */
   readonly maker: SnapshotMaker | null;
+  /** The Velero backup that took an EBS snapshot, if that is known. */
+  readonly backup?: string | undefined;
   /** `shop/data`; null for a backup of namespaces. */
   readonly claim: string | null;
   /** The namespaces that a backup or K10 restore point selects; empty for volume copies. `*` means all. */

@@ -72,6 +72,8 @@ interface Owners {
    * bucket.
    */
   readonly backedUp: ReadonlyMap<string, string>;
+  /** The Velero backup of each snapshot id. */
+  readonly backups: ReadonlyMap<string | null, string>;
   /** The PVC of each volume that a recovery has replaced. */
   readonly ancestors: ReadonlyMap<string, string>;
   /** The PVC of each snapshot that its volume was created from. */
@@ -117,6 +119,9 @@ function ownersOf(
   return {
     claims,
     backedUp,
+    backups: new Map(
+      Object.entries(saved).flatMap(([name, own]) => (own ?? []).map(({ handle }) => [handle, name] as const)),
+    ),
     ancestors,
     sources,
     names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]),
@@ -158,6 +163,7 @@ function pointOf(
       kind: 'ebs-snapshot',
       name: snapshotId,
       maker,
+      backup: owners.backups.get(snapshotId),
       namespaces: [],
       takenAt: startedAt,
       certain,

@@ -25,7 +25,7 @@ const stored = (result: ClusterReadiness | null, over: Partial<StoredCheck> = {}
 it('shows what needs a person, then each cluster with its score, RPO, backup, drills and gaps, worst first', async () => {
   const { text, open } = await consoleOf(fleetOf(3));
   expect(await text()).toMatch(
-    /Needs attention \(1\) volume-rebind: claim shop\/data .*Review plan.* 58 staging Checked 4 min ago ✗ Not ready Worst RPO 31 h exceeds target 24 h .* Last drill Never Next drill Not scheduled PVC billing\/ledger.* 72 prod .* Worst RPO 9 h within target 24 h Last backup 29 min ago Last drill 11 d ago ✓ Passed Next drill in 1\d d.* 100 prod-eu/,
+    /Needs attention \(1\) volume-rebind: PVC shop\/data .*Review plan.* 58 staging Checked 4 min ago ✗ Not ready Worst RPO 31 h exceeds target 24 h .* Last drill Never Next drill Not scheduled PVC billing\/ledger.* 72 prod .* Worst RPO 9 h within target 24 h Last backup 29 min ago Last drill 11 d ago ✓ Passed Next drill in 1\d d.* 100 prod-eu/,
   );
   expect((await open('/')).body).toContain('href="/start/cluster-backup?cluster=staging">Back up<');
   expect((await open('/start/cluster-backup?cluster=staging')).body).toContain('<option selected>staging<');

@@ -84,7 +84,7 @@ describe('columns', () => {
 
 describe('progress', () => {
   it('counts the elapsed time from now while it runs', () => {
-    expect(headline(running, 22_000, plain)).toBe('volume-rebind claim a/b: executing, 12 s, about 1 min left');
+    expect(headline(running, 22_000, plain)).toBe('volume-rebind PVC a/b: executing, 12 s, about 1 min left');
   });
 
   it('shows the running step with its time and detail', () => {

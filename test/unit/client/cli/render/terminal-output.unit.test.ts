@@ -80,7 +80,7 @@ describe('changes between two looks', () => {
   it('have a sign of life that names the running step', () => {
     const running = progressOf({ steps: [stepOf('two', { state: 'running', startedAt: 0, detail: 'creating' })] });
     expect(heartbeat(running, 65_000, plain)).toBe(
-      '00:01:05 volume-rebind claim a/b: executing, 1 min 05 s: Two, creating',
+      '00:01:05 volume-rebind PVC a/b: executing, 1 min 05 s: Two, creating',
     );
   });
 });

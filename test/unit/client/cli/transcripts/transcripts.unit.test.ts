@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { plain } from '../../../../../client/cli/render/format.ts';
 import { renderBriefPlan, renderPlan } from '../../../../../client/cli/render/plan.ts';
 import { renderBriefProgress } from '../../../../../client/cli/render/progress.ts';
-import { renderFixes, renderLosses } from '../../../../../client/cli/render/readiness-answer.ts';
+import { renderFixes, renderLosses, renderVerdict } from '../../../../../client/cli/render/readiness-answer.ts';
 import { wrapLines } from '../../../../../client/cli/render/wrap.ts';
 import { takeOverPlan } from '../../../../../workflows/engine/checkpoints/take-over.ts';
 
@@ -18,7 +18,8 @@ const toText = (parts) => `${parts.map((lines) => lines.join('\n')).join('\n\n')
 
 function render(name) {
   const run = readRun(name);
-  if (name === 'readiness') return [wrapLines([...renderLosses(run, plain), ...renderFixes(run, plain)], width)];
+  if (name === 'readiness')
+    return [wrapLines([...renderVerdict(run, plain), ...renderLosses(run, plain), ...renderFixes(run, plain)], width)];
   const ended = renderBriefProgress(run, 0, plain, width);
   // A backup or a check does not ask, so its plan is not shown.
   const asks = run.plan && !['check', 'cluster-backup', 'etcd-backup', 'drill', 'restore-test'].includes(name);
