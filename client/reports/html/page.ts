@@ -17,6 +17,7 @@ h2 { font-size: 1.2rem; margin: 2.25rem 0 .5rem; padding-top: .75rem; border-top
 h3 { font-size: 1rem; margin: 1.25rem 0 .25rem; }
 p, ul { margin: .5rem 0; max-width: 46rem; }
 ul { padding-left: 1.25rem; }
+td ul { margin: 0; }
 a { color: var(--link); }
 code { font: .9em ui-monospace, monospace; background: var(--card); padding: .1em .3em; border-radius: .2em; }
 pre { font: .85rem/1.45 ui-monospace, monospace; background: var(--card); padding: .6rem; white-space: pre-wrap; }
@@ -121,6 +122,13 @@ ${rows.map((row) => html`<tr role="row">${cells(row)}</tr>\n`)}</tbody>
 
 export function list(items: readonly Shown[]): Html {
   return html`<ul>${items.map((item) => html`<li>${item}</li>\n`)}</ul>\n`;
+}
+
+/** A check joins its observations with semicolons. More than two are easier to read as a list. */
+export function observations(detail: string): Html {
+  const parts = detail.split('; ');
+  const splitsCode = parts.some((part) => part.split('`').length % 2 === 0);
+  return parts.length <= 2 || splitsCode ? withCode(detail) : list(parts.map(withCode));
 }
 
 export type { Badge };

@@ -15,7 +15,7 @@ import { listDetails, splitWarnings } from '../../../contracts/recovery/wording/
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
 import { type Html, html, withCode } from './html.ts';
-import { badge, list, page, section, table, warning } from './page.ts';
+import { badge, list, observations, page, section, table, warning } from './page.ts';
 import { timelineSection } from './timeline.ts';
 import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
 
@@ -86,7 +86,7 @@ function evidence({ evidence: items }: Report): Html {
             claim,
             target,
             badge(outcomeBadge(outcome)),
-            withCode(detail),
+            observations(detail),
             withCode(source),
           ]),
         ),

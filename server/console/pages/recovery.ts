@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
-import { badge, list, section, table, warning } from '../../../client/reports/html/page.ts';
+import { badge, list, observations, section, table, warning } from '../../../client/reports/html/page.ts';
 import { outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { NextAction } from '../../../contracts/recovery/advice.ts';
@@ -97,7 +97,7 @@ function evidence({ evidence: all }: Progress): Shown {
     claim,
     badge(outcomeBadge(outcome)),
     withCode(target),
-    withCode(detail),
+    observations(detail),
   ]);
   return section(
     'evidence',

@@ -86,6 +86,14 @@ describe('a report as a page', () => {
     expect(reportPage(reportOf({ evidence }))).toContain('?</span> inconclusive');
   });
 
+  it.each([
+    ['role: primary; tables: 50 rows; indexes: none is invalid', '<li>tables: 50 rows</li>'],
+    ['role: primary; tables: 50 rows', 'role: primary; tables: 50 rows'],
+    ['failed; run `a; b`; then retry', 'failed; run <code>a; b</code>; then retry'],
+  ])('shows the observations %j', (detail, expected) => {
+    expect(reportPage(reportOf({ evidence: [{ ...reportOf().evidence[0], detail }] }))).toContain(expected);
+  });
+
   it('names who approved the plan, and keeps what people have to fill in apart from what is known', () => {
     const page = reportPage(reportOf());
     expect(page).toContain('Approved by sam.');
