@@ -4,6 +4,7 @@
  */
 import type { RestoreTest, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Staging } from '../../../activities/volume-staging/contract.ts';
+import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import { workflowId, workflowType } from '../../../contracts/restore-test.ts';
 import { runDetached } from '../../engine/child-recovery.ts';
 import { flags } from '../../engine/flags.ts';
@@ -184,10 +185,14 @@ async function stagingOf(
   return ['no usable upload was found', ...unusable.map(({ why }) => why), ...unread].join('; ');
 }
 
-export function restoreTestChecks({ tested }: Pick<BackupStepState, 'tested'>): Check[] {
+export function restoreTestChecks(
+  { cluster, policy }: Pick<BackupPlanData, 'cluster' | 'policy'>,
+  { tested }: Pick<BackupStepState, 'tested'>,
+): Check[] {
   if (tested === undefined) return [];
   const { claim, outcome, detail } = tested;
-  const next = `Fix the cause, then run \`rekindle start cluster-backup --restore-test ${claim}\`.`;
+  const retest = formatStartCommand({ scenario: 'cluster-backup', input: { cluster, policy, restoreTest: claim } });
+  const next = `Fix the cause, then run \`${retest}\`.`;
   return [
     check(`restore test of PVC ${claim}`, 'a scratch namespace', async () => ({
       outcome,

@@ -24,7 +24,7 @@ export function verify(work: BackupPlanData, memory: BackupStepState): readonly 
     ...listContentChecks(work, memory),
     ...offsiteChecks(work, memory),
     ...requiredChecks(work, claimsLeft(work, memory)),
-    ...restoreTestChecks(memory),
+    ...restoreTestChecks(work, memory),
   ];
 }
 

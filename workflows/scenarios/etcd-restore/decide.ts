@@ -1,5 +1,5 @@
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
-import { createRerun } from '../../../contracts/recovery/advice.ts';
+import { createRerun, formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
@@ -95,13 +95,14 @@ function chooseRemedy(
   if (!force && emptied === null && state.kind !== 'lost')
     return decideWithQuorum(admitted, state, hosts, silent, facts);
   if (!force && emptied === null && stillServes(facts)) {
+    const backUp = formatStartCommand({ scenario: 'etcd-backup', input: { cluster } });
     return refuse(
       'host-not-ready',
       `etcd still serves, but too many members run on a data directory that was deleted or moved: ${hosts
         .filter(runsWithoutDataDirectory)
         .map(({ host }) => host)
         .join(', ')}`,
-      'Do not restart etcd. Run `rekindle start etcd-backup` now to save the current data, then `rekindle recover etcd --force`.',
+      `Do not restart etcd. Run \`${backUp}\` now to save the current data, then \`rekindle recover etcd --force\`.`,
     );
   }
   const slow = slowDisks(facts.disks);

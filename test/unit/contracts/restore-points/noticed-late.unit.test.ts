@@ -197,7 +197,7 @@ describe('the changes between backups', () => {
       TIME to TIME
         volume    PVC data-db-0: VOLUME -> VOLUME (created empty)
         image     Deployment web, container web: web:1 -> web:2
-        modified  Deployment web: spec.template.spec.containers[0].envFrom, spec.template.spec.containers[0].image
+        modified  Deployment web: spec.template.spec.containers[0].envFrom
         modified  Secret db: annotations.copy, data.password
         The state before: --as-of TIME (backup nightly-4)
 

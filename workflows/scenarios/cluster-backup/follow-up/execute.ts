@@ -107,7 +107,9 @@ async function runRestoreTest({ cluster, plan, outcome, context }: Pass, test: P
     const tested = (await recordRestoreTest({ ...place, veleroNamespace, test: found })) ?? found;
     const others = outcome.failedTests.filter(({ claim }) => claim !== test.claim);
     outcome.failedTests = tested.outcome === 'proved' ? others : [...others, tested];
-    outcome.evidence.push(...(await verifyAll(restoreTestChecks({ tested }))).evidence);
+    outcome.evidence.push(
+      ...(await verifyAll(restoreTestChecks({ cluster, policy: plan.policy.name }, { tested }))).evidence,
+    );
   } finally {
     if (staging.staged) await CancellationScope.nonCancellable(() => deleteScratchNamespace(place, outcome));
   }

@@ -27,7 +27,7 @@ describe('members that still run on a deleted or moved data directory', () => {
     const facts = factsOf({ etcd: etcdOf(), hosts: hostsWith({ two: missing, three: missing }) });
     expect(verdict(facts)).toMatchObject({
       code: 'host-not-ready',
-      next: expect.stringContaining('`rekindle start etcd-backup` now'),
+      next: expect.stringContaining('`rekindle start etcd-backup --cluster prod` now'),
     });
     expect(verdict(facts, { force: true })).toMatchObject({ work: { remedy: 'restore-all' } });
   });
