@@ -59,6 +59,7 @@ const extras: Readonly<Record<string, readonly string[]>> = {
   operators: ['operators'],
   databases: ['databases'],
   ledger: ['ledger'],
+  schedules: ['schedules', 'velero'],
   [drCluster.name]: [drCluster.name, 'velero'],
   accounts: ['accounts', drCluster.name, 'velero'],
   regions: ['regions', 'accounts', drCluster.name, 'velero'],

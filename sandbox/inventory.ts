@@ -26,6 +26,12 @@ const policies: InventoryFile['clusters'][string]['policies'] = {
   backups: { default: { schedule: '17 2 * * *' }, production: { namespaces: ['production'] } },
 };
 
+/** Declared by `up --with schedules`. */
+const schedules: InventoryFile['clusters'][string]['schedules'] = {
+  readiness: { every: '1h' },
+  'etcd-backup': { every: '6h' },
+};
+
 /** Of the servers that `up --with databases` adds. */
 const shopChecks: InventoryFile['clusters'][string]['consistencyChecks'] = [
   { name: 'storefront', kind: 'http', namespace: 'shop', service: 'web', port: 80, expectBody: 'Welcome to the shop' },
@@ -47,6 +53,7 @@ function clusterEntry(
 ): InventoryFile['clusters'][string] {
   const { arn: roleArn, externalId } = clusterRole(cluster);
   const { artefacts, etcd } = cluster.ownBuckets ?? { artefacts: buckets.artefacts.name, etcd: buckets.etcd.name };
+  const has = (extra: string) => cluster.workloads && context.state.read().extras?.includes(extra);
   const hosts = clusterHosts(context, cluster.name).map(({ name }) => {
     const instanceId = context.state.fact(hostInstanceFact(name));
     return { name, address: '127.0.0.1', ...(instanceId !== undefined && { instanceId }) };
@@ -66,7 +73,8 @@ function clusterEntry(
       ...(cluster.veleroRegion !== undefined && { veleroRegion: cluster.veleroRegion }),
     },
     ...(cluster.workloads ? { policies } : {}),
-    consistencyChecks: context.state.read().extras?.includes('databases') && cluster.workloads ? shopChecks : [],
+    ...(has('schedules') ? { schedules } : {}),
+    consistencyChecks: has('databases') ? shopChecks : [],
     criticalNamespaces: cluster.workloads ? [{ name: 'production', priority: 1 }] : [],
     targets: { recoveryTimeMinutes: 15, recoveryPointMinutes: 1440 },
     drill: cluster.name === 'dr',

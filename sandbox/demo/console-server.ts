@@ -8,6 +8,8 @@ import { startServer } from '../../server/main.ts';
 const loginLink = JSON.parse(readPrivateFile(process.argv[2] ?? '')) as LoginLink;
 
 await withSession(async (session) => {
+  // The overview does not wait for the first listing of the reports.
+  await session.history.page({ limit: 1 });
   const server = await startServer(session, readServerEnvironment(), { tls: null, behindProxy: false, loginLink });
   await new Promise((resolve) => process.once('SIGTERM', resolve));
   await server.close();

@@ -10,7 +10,7 @@ const components: readonly (readonly PartName[])[] = [
   ['moto', 'postgresql'],
 ];
 
-/** Installs what the demo's sandbox runs. The rows run in parallel, so that downloads overlap with compiling. */
+/** Installs what a sandbox without optional components runs. The rows run in parallel, so that downloads overlap with compiling. */
 export async function installComponents(report: Report): Promise<void> {
   await Promise.all(
     components.map(async (names) => {

@@ -1,20 +1,50 @@
-/** `npm run demo`: deletes a database's volume and recovers it. The sandbox keeps running afterwards. */
+/** `npm run demo`: deletes a database's volume, recovers it, and then protects the cluster. The sandbox keeps running afterwards. */
 import { duration } from '../../lib/text.ts';
 import { sandboxDirectory } from '../environment.ts';
 import { openSandbox, type Sandbox } from '../sandbox.ts';
+import { openCluster } from '../seed/cluster-access.ts';
 import { productionDatabase } from '../seed/production.ts';
+import { removeNamespace } from '../seed/remove-namespace.ts';
 import { installComponents } from './install-components.ts';
 import { describeTable, isIntact, readProduction } from './production-database.ts';
-import { buildRekindle, runRekindle, startWorker } from './rekindle-processes.ts';
+import { buildRekindle, runRekindle, startAgents, startWorker } from './rekindle-processes.ts';
 import { startConsole } from './start-console.ts';
 
 const { namespace, claim, pod } = productionDatabase;
 const workflowId = `volume-rebind/prod/${namespace}/${claim}`;
+const approved = ['--approval', 'automatic'];
 let phase = 0;
 
 function announce(title: string): void {
   phase += 1;
   console.log(`\n== ${phase}. ${title} [${duration(process.uptime())}]`);
+}
+
+/** Does what docs/protect.md describes, until the readiness check passes. */
+async function protectCluster(sandbox: Sandbox): Promise<void> {
+  announce('Install Velero and the etcd agent (the first run compiles Velero)');
+  await sandbox.up({ extras: ['schedules'] });
+  await Promise.all([startWorker(sandbox), startAgents(sandbox)]);
+
+  announce('Back up the cluster, and schedule further backups');
+  await runRekindle(sandbox, ['start', 'etcd-backup', '--wait']);
+  await runRekindle(sandbox, ['start', 'cluster-backup', '--wait']);
+  await runRekindle(sandbox, ['schedules', 'apply']);
+
+  announce('Restore a copy of the namespace from that backup');
+  const copy = `${namespace}-copy`;
+  await runRekindle(sandbox, [
+    'recover',
+    'namespace',
+    namespace,
+    '--namespace-mapping',
+    `${namespace}=${copy}`,
+    ...approved,
+  ]);
+  await removeNamespace(await openCluster(sandbox.context), copy);
+
+  announce('Check that the cluster can be recovered');
+  await runRekindle(sandbox, ['readiness']);
 }
 
 async function demo(sandbox: Sandbox): Promise<void> {
@@ -35,21 +65,27 @@ async function demo(sandbox: Sandbox): Promise<void> {
   console.log(await sandbox.break('volume-deleted', { namespace, pvc: claim }));
   console.log(`now     ${describeTable(await readProduction(sandbox))}`);
 
-  announce('Run the volume-rebind recovery');
+  announce('Recover the PVC');
   await startWorker(sandbox);
-  const input = JSON.stringify({ namespace, pvc: claim });
   const started = Date.now();
-  const code = await runRekindle(sandbox, [
-    ...['start', 'volume-rebind', '--cluster', 'prod', '--input', input],
-    ...['--reason', 'demo: its volume was deleted', '--wait'],
+  await runRekindle(sandbox, [
+    'recover',
+    'pvc',
+    claim,
+    '-n',
+    namespace,
+    ...approved,
+    '--reason',
+    'its volume was deleted',
   ]);
-  if (code !== 0) throw new Error(`the recovery ended with exit code ${code}`);
   const seconds = ((Date.now() - started) / 1000).toFixed(1);
 
   announce('Verify the data');
   const after = await readProduction(sandbox);
   console.log(`after   ${describeTable(after)}`);
   if (!isIntact(after)) throw new Error('the restored rows differ from the original');
+
+  await protectCluster(sandbox);
 
   const { link, linkMinutes, tokenFile } = await startConsole(sandbox);
   announce('Result');

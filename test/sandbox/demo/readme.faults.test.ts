@@ -16,7 +16,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it('`npm run demo` restores the database, and the README’s command plans what the README shows', async () => {
+it('`npm run demo` restores the database and protects the cluster, and the README’s command plans what the README shows', async () => {
   const demo = (await npm('run', 'demo')).stdout;
   expect(demo.split('\n').slice(-12).join('\n')).toContain('all rows restored');
   const report = await run('sh', '-c', /^full report +(.+)/m.exec(demo)[1]);
@@ -25,7 +25,8 @@ it('`npm run demo` restores the database, and the README’s command plans what 
   const link = new URL(/http:\S+\/login\/link\S+/.exec(demo)[0]);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie').split(';')[0];
   const open = async (path) => (await fetch(new URL(path, link), { headers: { cookie } })).text();
-  await expect.poll(() => open('/'), { timeout: 180_000, interval: 2_000 }).toMatch(/Readiness score: \d+ of 100/);
+  expect(demo).toContain('prod: ready');
+  await expect.poll(() => open('/'), { timeout: 180_000, interval: 2_000 }).toContain('Readiness score: 100 of 100');
   expect(await open('/history?result=recovered&from=2020-01-01')).toContain('volume-rebind: ');
   const points = '/restore-points?namespace=production&pvc=data-db-0';
   await expect.poll(() => open(points), { interval: 2_000 }).toMatch(/Verified 20.*name="input.snapshotId"/s);
