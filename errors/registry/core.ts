@@ -57,7 +57,9 @@ export const coreCodes = {
   'admission-refused': withDecision(
     permanent('An admission policy, webhook or limit rejected the object. Satisfy it or add an exception'),
   ),
-  unauthenticated: withDecision(permanent("Renew the worker's credentials")),
+  unauthenticated: withDecision(
+    permanent('Renew the credentials that Rekindle runs with. If they are in environment variables, also restart it'),
+  ),
   'aws-role-unknown': permanent(
     'Run this release, with the same inventory, on all workers, then decide `retry`. No AWS call was made.',
   ),

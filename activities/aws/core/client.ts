@@ -11,7 +11,7 @@ import type { OutgoingProxy } from '../../../config/environment/proxy.ts';
 import { inSpan } from '../../runtime/activity-runtime.ts';
 import { fenced } from '../../runtime/attempt-fence.ts';
 import type { AwsCredentials, AwsRole } from './port.ts';
-import { translateAwsError } from './translate.ts';
+import { awsErrorCodes, awsErrorName, translateAwsError } from './translate.ts';
 
 /**
  * What the SDK retries. `what-failed` is for idempotent calls. `throttled-only` is for the others: a throttled call
@@ -99,14 +99,41 @@ const fenceChanges: Middleware =
   (input) =>
     unfencedCommands.test(commandName) ? next(input) : fenced(() => next(input));
 
+/** How often AWS has rejected the credentials of this process. */
+let rejections = 0;
+
+const countRejections: Middleware = (next) => (input) =>
+  next(input).catch((error: unknown) => {
+    if (awsErrorCodes[awsErrorName(error)] === 'unauthenticated') rejections += 1;
+    throw error;
+  });
+
+/** The SDK passes the calling client's region and proxy as `options`. */
+export type CredentialProvider = (options?: object) => Promise<AwsCredentials>;
+
+/**
+ * Replaces a caching provider at its first use after a rejection. Keys in a credentials file have no expiry time, and a session can be revoked,
+ * so a cache would otherwise outlive the operator's next login.
+ */
+export function reloadedAfterRejection(create: () => CredentialProvider): CredentialProvider {
+  let current: { readonly provider: CredentialProvider; readonly rejections: number } | undefined;
+  const provide: CredentialProvider = (options) => {
+    if (current?.rejections !== rejections) current = { provider: create(), rejections };
+    return current.provider(options);
+  };
+  // Without this mark, each client adds a cache of its own.
+  return Object.assign(provide, { memoized: true });
+}
+
 interface MiddlewareStack {
   add(middleware: Middleware): void;
   add(middleware: Middleware, place: { step: 'deserialize'; priority: 'low' }): void;
 }
 
-/** Traces each command as one span, including retries, and fences each request of a mutating command. */
+/** Traces each command as one span, including retries, notices rejected credentials, and fences each request of a mutating command. */
 export function withMiddleware<Client extends { readonly middlewareStack: MiddlewareStack }>(client: Client): Client {
   client.middlewareStack.add(asSpan);
+  client.middlewareStack.add(countRejections);
   // Innermost position: inside the SDK's retries and rate limit, and after credentials are resolved.
   client.middlewareStack.add(fenceChanges, { step: 'deserialize', priority: 'low' });
   return client;
@@ -128,8 +155,8 @@ export function findConfiguredRegion(): Promise<string | null> {
 }
 
 /** The SDK's default credential chain: environment, profile, web identity, container and instance role. */
-export function defaultCredentials(): () => Promise<AwsCredentials> {
-  return defaultProvider();
+export function defaultCredentials(): CredentialProvider {
+  return reloadedAfterRejection(() => defaultProvider({ ignoreCache: true }));
 }
 
 /** Starts a one-hour session of the role, which is the maximum when the caller is a role itself. */

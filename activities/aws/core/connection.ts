@@ -3,7 +3,15 @@ import { Agent as HttpsAgent } from 'node:https';
 import { readProxy } from '../../../config/environment/proxy.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fenceAgent } from '../../runtime/attempt-fence.ts';
-import { assumeRole, defaultCredentials, proxiedAgent, type RetryMode, sharedRetryStrategy } from './client.ts';
+import {
+  assumeRole,
+  type CredentialProvider,
+  defaultCredentials,
+  proxiedAgent,
+  type RetryMode,
+  reloadedAfterRejection,
+  sharedRetryStrategy,
+} from './client.ts';
 import type { AwsAccess, AwsCredentials, AwsRole } from './port.ts';
 
 /**
@@ -20,6 +28,7 @@ export function awsConnection(
   const proxy = readProxy();
   return {
     region,
+    credentials: defaultCredentials(),
     /** Identifies Rekindle's calls in CloudTrail. */
     customUserAgent: 'rekindle',
     retryStrategy: sharedRetryStrategy(`${service}/${role === null ? '' : getRoleAccount(role)}`, region, 3, repeats),
@@ -44,30 +53,40 @@ export function roleConnection(service: string, access: AwsAccess, repeats?: Ret
 }
 
 /** The role's credentials, or those of the process if it may not assume the role. For reading from S3, where a bucket's name is global. */
-export function roleOrOwnCredentials(access: AwsAccess): () => Promise<AwsCredentials> {
+export function roleOrOwnCredentials(access: AwsAccess): CredentialProvider {
   const [ofRole, own] = [credentialsFor(access), defaultCredentials()];
-  return () =>
+  return renewedBeforeExpiry(() =>
     ofRole().catch(async (error: unknown) => {
       if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
-      // The SDK keeps credentials until they expire: try the role again in a minute.
+      // Try the role again in a minute.
       return { ...(await own()), expiration: new Date(Date.now() + renewBeforeMs + 60_000) };
-    });
+    }),
+  );
 }
 
-/** The SDK asks for new credentials when fewer than five minutes remain. */
+/** Credentials for one cluster: a session of its role, or the default chain. */
+export function credentialsFor({ region, role }: AwsAccess): CredentialProvider {
+  return role === null
+    ? defaultCredentials()
+    : renewedBeforeExpiry(() => assumeRole(awsConnection('sts', region), role));
+}
+
+/** As in the SDK. */
 const renewBeforeMs = 5 * 60_000;
 
-/** Credentials for one cluster: a session of its role, or the default chain. Concurrent callers share one AssumeRole call. */
-export function credentialsFor({ region, role }: AwsAccess): () => Promise<AwsCredentials> {
-  if (role === null) return defaultCredentials();
-  let session: AwsCredentials | null = null;
-  let pending: Promise<AwsCredentials> | null = null;
-  return async () => {
-    if (session?.expiration !== undefined && session.expiration.getTime() - Date.now() > renewBeforeMs) return session;
-    pending ??= assumeRole(awsConnection('sts', region), role).finally(() => {
-      pending = null;
-    });
-    session = await pending;
-    return session;
-  };
+/** Concurrent callers share one call of `load`. */
+function renewedBeforeExpiry(load: () => Promise<AwsCredentials>): CredentialProvider {
+  return reloadedAfterRejection(() => {
+    let session: AwsCredentials | null = null;
+    let pending: Promise<AwsCredentials> | null = null;
+    return async () => {
+      if (session?.expiration !== undefined && session.expiration.getTime() - Date.now() > renewBeforeMs)
+        return session;
+      pending ??= load().finally(() => {
+        pending = null;
+      });
+      session = await pending;
+      return session;
+    };
+  });
 }
