@@ -14,6 +14,7 @@ import { detectImpairedZones, omitZones } from './impaired-zones.ts';
 import {
   findDeletedClaims,
   findRecreatedClaims,
+  findTerminatingClaims,
   getStates,
   keepOnePerDatabase,
   lostClaims,
@@ -70,6 +71,7 @@ export function createLossActivities({
         claims: keepOnePerDatabase(all, [
           ...lostClaims(objects, getStates(ebsVolumes)),
           ...findDeletedClaims(pending, all),
+          ...(volumesOnly ? [] : await findTerminatingClaims(objects, port, signal)),
           ...(volumesOnly
             ? []
             : await findRecreatedClaims(objects, ebsVolumes, {

@@ -40,7 +40,7 @@ export interface LossActivities {
   /** Compares the nodes with what EC2 and ARC report for each zone. Safe to retry: only reads. */
   findImpairedZones(input: Input<typeof lossInputs.findImpairedZones>): Promise<ImpairedZones>;
   /**
-   * Finds PVCs that are deleted, were recreated empty or have lost their volume, and namespaces that are lost. Reads all PVCs, PVs and Pending
+   * Finds PVCs that are deleted or Terminating, were recreated empty or have lost their volume, and namespaces that are lost. Reads all PVCs, PVs and Pending
    * pods of the cluster, and queries EC2 for their volumes and snapshots.
    *
    * Safe to retry: only reads.

@@ -5,6 +5,7 @@ import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
+import { kinds } from '../api/kinds.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
@@ -68,6 +69,29 @@ export function findDeletedClaims(pods: readonly Pod[], { claims }: ClaimsAndVol
   return deleted;
 }
 
+/** Bound PVCs that are being deleted, and that only a pod keeps. Their volumes can be saved until that pod stops. */
+export async function findTerminatingClaims(
+  { claims }: ClaimsAndVolumes,
+  port: KubernetesPort,
+  signal: AbortSignal,
+): Promise<readonly LostClaim[]> {
+  const terminating = claims.filter(
+    (claim) => claim.metadata.deletionTimestamp !== undefined && claim.status?.phase === 'Bound' && !isEphemeral(claim),
+  );
+  const found: LostClaim[] = [];
+  for (const [namespace, own] of groupBy(terminating, ({ metadata }) => metadata.namespace ?? '')) {
+    const pods = (await port.list<Pod>(kinds.pod, { namespace }, signal)).filter(
+      ({ metadata, status }) => !metadata.deletionTimestamp && !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
+    );
+    for (const { name } of own.map(({ metadata }) => metadata)) {
+      const user = pods.find((pod) => listPvcNames(pod).includes(name));
+      if (user)
+        found.push({ namespace, name, because: `the PVC is being deleted, and pod ${user.metadata.name} uses it` });
+    }
+  }
+  return found;
+}
+
 /**
  * PVCs whose volume is lost according to Kubernetes (phase `Lost`, or a missing PV) or EC2. `states` has the EBS
  * volumes that exist. A PVC that was never bound is not lost.
@@ -85,12 +109,12 @@ export function lostClaims(
   });
 }
 
-/** The recovery of one PVC of a CloudNativePG Cluster covers all its members. Pure. */
+/** Lists each PVC once. The recovery of one PVC of a CloudNativePG Cluster covers all its members. Pure. */
 export function keepOnePerDatabase({ claims }: ClaimsAndVolumes, lost: readonly LostClaim[]): readonly LostClaim[] {
   const labels = new Map(claims.map(({ metadata }) => [`${metadata.namespace}/${metadata.name}`, metadata.labels]));
   const groups = groupBy(lost, (one) => {
     const database = labels.get(`${one.namespace}/${one.name}`)?.[cloudNativePg.nameLabel];
-    return database === undefined ? one : `${one.namespace}/${database}`;
+    return database === undefined ? `PVC ${one.namespace}/${one.name}` : `${one.namespace}/${database}`;
   });
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }

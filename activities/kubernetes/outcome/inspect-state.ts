@@ -6,7 +6,7 @@ import { groupOf } from '../api/discovery.ts';
 import { describeRef, type Kind, kinds } from '../api/kinds.ts';
 import { parseSelector, selects } from '../api/label-selector.ts';
 import { isUsableWorker, zoneOf } from '../api/node-objects.ts';
-import type { KubernetesObject, PersistentVolumeClaim, Service, Workload } from '../api/objects.ts';
+import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim, Service, Workload } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import { excuseFailure, isOptedOut } from '../health/failing-before.ts';
 import type { LiveState } from '../health/live-state.ts';
@@ -171,11 +171,26 @@ function createPvcCheck(
     }
     const pv = pvs.get(pvc.spec.volumeName ?? '');
     const deletion = diagnoseDeletion('PVC', pvc) ?? (pv === undefined ? null : diagnoseDeletion('PV', pv));
-    if (deletion !== null || pvc.status?.phase === 'Bound') return deletion;
+    if (deletion !== null) return pv === undefined ? deletion : { ...deletion, ...adviseKeeping(cluster, pvc, pv) };
+    if (pvc.status?.phase === 'Bound') return null;
     if (isAwaitingConsumer(pvc)) return null;
     const next = `Run \`${describeCommand('pvc', pvc)}\`.`;
     return { cause: 'it is Pending', next, progress: 'retrying', since: parseTime(creationTimestamp) };
   };
+}
+
+/** Once the deletion has finished, the reclaim policy Delete has destroyed the volume. */
+function adviseKeeping(cluster: string, { metadata }: PersistentVolumeClaim, pv: PersistentVolume): Advice {
+  if (metadata.deletionTimestamp === undefined) {
+    const retain = `kubectl patch pv ${pv.metadata.name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+    return { next: `The PV stays until its PVC is deleted. To keep the volume after that, run \`${retain}\`.` };
+  }
+  return adviseRecovery(
+    'volume-rebind',
+    { cluster, namespace: metadata.namespace, pvc: metadata.name },
+    (command) =>
+      `If the data is needed, do not stop or restart its pods, because that completes the deletion. Keep the volume with \`${command}\`.`,
+  );
 }
 
 /** Between its runs, no Pending pod shows that a CronJob cannot be scheduled. */

@@ -1,8 +1,10 @@
 /** `rekindle recover pvc` with several PVCs, and the estimates that its earlier runs give. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { renderBriefPlan } from '../../../client/cli/render/plan.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { type Ground, openGround } from '../../apps/ground.ts';
 import { makeUnique } from '../../apps/installation.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
@@ -62,4 +64,17 @@ it("estimates a PVC's second recovery from its first", async () => {
   const [{ startedAt, endedAt }, step] = [report, plan].map(({ steps }) => steps.find(({ id }) => id === 'wait-ready'));
   expect(Math.abs(step.expectedSeconds - 1 - (endedAt - startedAt) / 1000)).toBeLessThanOrEqual(1.25);
   expect(renderBriefPlan(plan, style, {}, 200).join('\n')).toMatch(/Downtime +About .* \(from earlier runs\)/);
+});
+
+it('keeps the volumes of Terminating PVCs with --all-lost', async () => {
+  const { api } = ground.prod;
+  const deleted = names.slice(0, 2);
+  const listVolumes = () => Promise.all(deleted.map(async (name) => (await whenBound(api, namespace, name)).handle));
+  const before = await listVolumes();
+  for (const name of deleted) await api.delete(resources.claims, { namespace, name });
+  const { status, result } = await recover('--all-lost');
+  expect(status, JSON.stringify(result)).toBe('recovered');
+  expect(await listVolumes()).toEqual(before);
+  const { items } = await api.list(resources.claims, { namespace });
+  expect(items.map(({ metadata }) => metadata.deletionTimestamp)).toEqual(names.map(() => undefined));
 });

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../../activities/kubernetes/api/objects.ts';
-import { lostClaims } from '../../../../../activities/kubernetes/lost-volumes/lost-claims.ts';
+import { findTerminatingClaims, lostClaims } from '../../../../../activities/kubernetes/lost-volumes/lost-claims.ts';
+import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 
 const volumeId = 'vol-0123456789abcdef0';
 
@@ -46,5 +48,27 @@ describe('a claim has lost nothing', () => {
   ])('%s', (_when, one, volumes, state) => {
     const states = new Map(state === null ? [] : [[volumeId, state]]);
     expect(lostClaims({ claims: [one], volumes }, states)).toEqual([]);
+  });
+});
+
+describe('a Terminating PVC', () => {
+  const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z' };
+
+  it.each([
+    ['a running pod uses it', {}, 'Running', 'data', ['data']],
+    ['its pod is deleted too', deleted, 'Running', 'data', []],
+    ['its pod has finished', {}, 'Succeeded', 'data', []],
+    ['no pod uses it', {}, 'Running', 'other', []],
+  ])('is recovered only while it is in use: %s', async (_when, metadata, phase, claimName, expected) => {
+    const cluster = new FakeKubernetes();
+    cluster.add(kinds.pod, {
+      metadata: { namespace: 'shop', name: 'db-0', ...metadata },
+      spec: { volumes: [{ persistentVolumeClaim: { claimName } }] },
+      status: { phase },
+    });
+    const bound = claim('Bound', 'pv-1');
+    const claims = [{ ...bound, metadata: { ...bound.metadata, ...deleted } }];
+    const found = await findTerminatingClaims({ claims, volumes: [csi] }, cluster, new AbortController().signal);
+    expect(found.map(({ name }) => name)).toEqual(expected);
   });
 });
