@@ -27,7 +27,8 @@ import { buildKeepHeldPatch } from '../../kubernetes/workloads/hold-object.ts';
 import type { AppliedObject, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
-import { findLostFields, withLiveReplicas } from '../plan/created-object.ts';
+import { findLostFields } from '../plan/created-object.ts';
+import { withLiveFields } from '../plan/live-fields.ts';
 import { noModifiers } from '../transform/modifiers.ts';
 import type { CreatableObject } from '../transform/prepare-object.ts';
 import { completeCreated, completeFound, managerOf } from './complete-object.ts';
@@ -139,7 +140,7 @@ async function handleExisting(
   sources: ApplySources,
 ): Promise<ApplyResult> {
   const { resource, namespace, name, action } = planned;
-  const object = planned.keepsReplicas ? withLiveReplicas(ready.object, found) : ready.object;
+  const object = withLiveFields(planned, ready.object, found);
   if (getRecoveryId(found) === sources.recoveryId) return completeFound(resource, kind, ready, found, sources);
   if (resource === 'serviceaccounts' && action === 'create') return mergeAccount(kind, object, found, sources);
   const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };

@@ -96,8 +96,8 @@ export interface PlannedObject {
   readonly isLeftOut?: true;
   /** With `keep`: an object outside a namespace copy that the original still uses. */
   readonly shared?: true;
-  /** An autoscaler sets the replicas of the existing workload, so they are neither compared nor reverted. */
-  readonly keepsReplicas?: true;
+  /** An autoscaler sets the replicas of the existing workload, so they are neither compared nor reverted. Only KEDA scales to zero. */
+  readonly keepsReplicas?: true | 'including-zero';
   /** Set if the workload's pods must run its restored template, or one of these revisions that they ran in the backup. */
   readonly savedRevisions?: readonly string[];
   /** The saved API version that is used, if the cluster no longer serves the backup's preferred one. */

@@ -14,7 +14,8 @@ import { applyItemActions } from '../transform/item-actions.ts';
 import { type Modifiers, noModifiers } from '../transform/modifiers.ts';
 import { matchesModifier } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
-import { type CreatedContext, findLostFields, withLiveReplicas } from './created-object.ts';
+import { type CreatedContext, findLostFields } from './created-object.ts';
+import { withLiveFields, withLiveReplicas } from './live-fields.ts';
 
 /** A saved object with its target namespace and name. */
 export interface TargetObject extends Omit<PlannedObject, 'action'> {
@@ -45,11 +46,17 @@ export async function planAgainstLive(
   context: ComparisonContext,
 ): Promise<ActionDecision> {
   const { saved } = wanted;
-  if (found === null || !context.autoscaled?.(saved) || matchesModifier(saved, context))
-    return compareWithLive(wanted, found, context);
+  if (found === null || matchesModifier(saved, context)) return compareWithLive(wanted, found, context);
   const { resource, namespace, name } = saved;
-  const scaled = { resource, namespace, name, object: withLiveReplicas(saved.object, found) };
-  return { ...(await compareWithLive({ ...wanted, saved: scaled }, found, context)), keepsReplicas: true };
+  const keepsReplicas = context.autoscaled?.(saved) || undefined;
+  const kept = keepsReplicas === undefined ? {} : { keepsReplicas };
+  // A recreated StatefulSet gets its saved templates.
+  const object =
+    context.options.existing === 'recreate' && resource === 'statefulsets.apps'
+      ? withLiveReplicas(saved.object, found, keepsReplicas)
+      : withLiveFields({ resource, ...kept }, saved.object, found);
+  const compared = object === saved.object ? wanted : { ...wanted, saved: { resource, namespace, name, object } };
+  return { ...(await compareWithLive(compared, found, context)), ...kept };
 }
 
 async function compareWithLive(

@@ -9,7 +9,6 @@ import { fieldsOf, isObject } from '../../../lib/objects.ts';
 import { byPresence, comparable, lostPaths } from '../../kubernetes/api/compare-objects.ts';
 import type { ObjectSchema } from '../../kubernetes/api/object-schema.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import { readHold } from '../../kubernetes/workloads/hold-methods.ts';
 import type { NodePortFindings, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -24,8 +23,8 @@ export interface CreatedContext {
   /** Source namespace to target namespace. */
   readonly mapping: Readonly<Record<string, string>>;
   readonly modifiers: Modifiers;
-  /** Whether an autoscaler of the backup sets the replicas of the workload. */
-  readonly autoscaled: (saved: SavedObject) => boolean;
+  /** Whether an autoscaler of the backup sets the replicas of the workload, and whether it scales to zero. */
+  readonly autoscaled: (saved: SavedObject) => boolean | 'including-zero';
   /** Whether Services must have their saved node ports. */
   readonly nodePorts?: boolean;
 }
@@ -95,18 +94,17 @@ const kindsOfWorkloads: Readonly<Record<string, string>> = {
   replicationcontrollers: 'ReplicationController',
 };
 
-/** Uses the backup's HorizontalPodAutoscalers, including those that KEDA creates. */
+/** Uses the backup's HorizontalPodAutoscalers and KEDA ScaledObjects. A paused ScaledObject has no HorizontalPodAutoscaler. */
 export function indexAutoscaled(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
-  const targets = new Set<string>();
-  for (const one of saved) {
-    if (one.resource !== 'horizontalpodautoscalers.autoscaling') continue;
-    const { namespace } = one;
-    const { scaleTargetRef: { kind = '', name = '' } = {} } = (one.object.spec ?? {}) as {
-      scaleTargetRef?: { kind?: string; name?: string };
-    };
-    targets.add(`${kind} ${namespace}/${name}`);
+  const targets = new Map<string, true | 'including-zero'>();
+  for (const { resource, namespace, object } of saved) {
+    const isKeda = resource === 'scaledobjects.keda.sh';
+    if (!isKeda && resource !== 'horizontalpodautoscalers.autoscaling') continue;
+    const { kind = 'Deployment', name } = fieldsOf(fieldsOf(object.spec).scaleTargetRef);
+    const target = `${kind} ${namespace}/${name}`;
+    if (isKeda || !targets.has(target)) targets.set(target, isKeda ? 'including-zero' : true);
   }
-  return ({ resource, namespace, name }) => targets.has(`${kindsOfWorkloads[resource]} ${namespace}/${name}`);
+  return ({ resource, namespace, name }) => targets.get(`${kindsOfWorkloads[resource]} ${namespace}/${name}`) ?? false;
 }
 
 const maxTakenPorts = 20;
@@ -177,10 +175,4 @@ export async function checkNodePorts(
   const kind = live.kind('services');
   const there = returning.length === 0 || kind === null ? [] : await live.list(kind, {});
   return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, maxTakenPorts) };
-}
-
-/** `wanted` with the replicas of `live`, or those before its hold. An autoscaler is inactive at zero replicas, so those are not kept. */
-export function withLiveReplicas(wanted: KubernetesObject, live: KubernetesObject): KubernetesObject {
-  const replicas = fieldsOf(live.spec).replicas || readHold(live)?.before.replicas;
-  return replicas ? { ...wanted, spec: { ...fieldsOf(wanted.spec), replicas } } : wanted;
 }

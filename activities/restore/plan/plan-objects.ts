@@ -16,6 +16,7 @@ import {
   getSkipReason,
   hasRestoreHooks,
   isRecreatedPod,
+  kedaReason,
   recreatedPodReason,
   staticPodReason,
 } from '../transform/skipped-objects.ts';
@@ -72,6 +73,7 @@ const reasonsInAnyKind: ReadonlySet<string> = new Set([
   automaticReason,
   serviceReason,
   recreatedPodReason,
+  kedaReason,
 ]);
 
 /** Concurrency limits for listing kinds and for dry runs. */

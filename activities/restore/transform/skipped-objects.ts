@@ -18,6 +18,7 @@ export function hasRestoreHooks({ metadata }: KubernetesObject): boolean {
 export const recreatedPodReason = 'its controller recreates it';
 
 export const staticPodReason = 'the kubelet recreates it';
+export const kedaReason = 'its ScaledObject recreates it';
 export const automaticReason = 'Kubernetes creates it automatically';
 
 /** Whether it is a pod that Velero would restore, although its controller recreates it. */
@@ -63,6 +64,9 @@ export function getSkipReason(saved: SavedObject, { usesCsiSnapshots }: { usesCs
       return saved.object.metadata.labels?.['ipaddress.kubernetes.io/managed-by'] === 'ipallocator.k8s.io'
         ? automaticReason
         : null;
+    // KEDA deletes it while the ScaledObject is paused.
+    case 'horizontalpodautoscalers.autoscaling':
+      return ownerOf(saved.object) === 'ScaledObject' ? kedaReason : null;
     case 'replicasets.apps':
     case 'controllerrevisions.apps':
       return describeController(ownerOf(saved.object));

@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { isCloudNativePg } from '../../../contracts/operators/match.ts';
-import { groupBy } from '../../../lib/objects.ts';
+import { fieldsOf, groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
 import type { RunMessage } from '../../velero/api/results.ts';
@@ -8,8 +8,9 @@ import type { FailedObject, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
 import { nameOf } from '../core/saved-objects.ts';
-import { type CreatedContext, explainNotCompared, findLostFields, withLiveReplicas } from '../plan/created-object.ts';
+import { type CreatedContext, explainNotCompared, findLostFields } from '../plan/created-object.ts';
 import { ownerPath } from '../plan/definitions.ts';
+import { withLiveFields } from '../plan/live-fields.ts';
 import { matchesModifier } from '../transform/prepare-object.ts';
 import { finishedReason } from '../transform/skipped-objects.ts';
 
@@ -76,24 +77,25 @@ async function verifyObject(
   return {
     failure,
     same: object.action === 'same',
-    kept: object.action === 'keep' && failure === null ? describeKept(object) : null,
+    kept: failure !== null ? null : object.action === 'keep' ? describeKept(object) : describeIdle(object, found, kept),
     ownerLost: object.action !== 'keep' && differs.some((path) => path.startsWith(ownerPath)),
     notCompared: failure !== null || why === null ? null : `${object.kind} ${why}`,
   };
 }
 
 async function findDifferences(
-  { action, resource, keepsReplicas }: PlannedObject,
+  planned: PlannedObject,
   found: SavedObject['object'],
   kept: SavedObject,
   created: CreatedContext,
   live: LiveKinds,
 ): Promise<string[]> {
+  const { action, resource } = planned;
   // Modified objects and existing namespaces may have additional fields.
   const isOwn = resource === 'namespaces' || matchesModifier(kept, created);
   if (action === 'create' || action === 'recreate' || isOwn)
     return live.compare(resource, (schema) => findLostFields(kept, found, created, schema));
-  const wanted = keepsReplicas ? withLiveReplicas(kept.object, found) : kept.object;
+  const wanted = withLiveFields(planned, kept.object, found);
   return differences(comparable(resource, wanted, created.mapping), comparable(resource, found));
 }
 
@@ -121,7 +123,7 @@ export function describeFailure(
       return {
         object,
         reason: `${planned.why ?? 'it cannot be changed'}: ${describeDifferences(planned)}`,
-        next: 'Update it manually, or remove what prevents its deletion and re-run with existing "recreate".',
+        next: 'Update it manually, or re-run with existing "recreate". First remove anything that prevents its deletion.',
       };
     case 'unserved':
       return {
@@ -173,7 +175,19 @@ function describeKept(planned: PlannedObject): string {
   const kept = `${nameOf(planned)} was kept as it is: ${describeDifferences(planned)}`;
   if (planned.shared)
     return `${kept}. The copy shares it with the original namespace. If the copy needs its own, create a separate ${planned.kind} under another name`;
-  return planned.resource === 'namespaces' ? kept : `${kept}. Only \`existing: update\` or \`recreate\` reverts it`;
+  const isNeverUpdated = planned.resource === 'namespaces' || planned.resource === 'persistentvolumeclaims';
+  return isNeverUpdated ? kept : `${kept}. Only \`existing: update\` or \`recreate\` reverts it`;
+}
+
+/** Null unless KEDA keeps a workload at zero replicas that had some in the backup. */
+function describeIdle(
+  planned: PlannedObject,
+  found: SavedObject['object'] | null,
+  saved: SavedObject | undefined,
+): string | null {
+  const isIdle = planned.keepsReplicas === 'including-zero' && fieldsOf(found?.spec).replicas === 0;
+  if (!isIdle || fieldsOf(saved?.object.spec).replicas === 0) return null;
+  return `${nameOf(planned)} stays at 0 replicas until KEDA scales it. Check whether its ScaledObject is paused: \`kubectl -n ${planned.namespace} get scaledobjects\``;
 }
 
 function describeDifferences({ differs = [], why }: PlannedObject): string {
