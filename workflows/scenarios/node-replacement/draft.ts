@@ -100,7 +100,7 @@ export function describeStatefulNode({ name, statefulPods = 0, attachments = 0 }
 function summarizeWaves(work: ReplacementPlanData, dead: number, drained: number): readonly string[] {
   const { waves, groups } = work;
   const unjoined = listUnjoinedIds(work).length;
-  if (unjoined > 0) return [`Terminate and replace ${plural(unjoined, 'instance')} that never joined the cluster`];
+  if (unjoined > 0) return [`Terminate and replace ${plural(unjoined, 'instance')} without a Node`];
   const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
   const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
   const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} live`] : [])].join(' and ');

@@ -14,19 +14,33 @@ export function explainBusy({ busyNodeGroup, refresh, suspended }: GroupFacts): 
   return suspended.includes('Launch') ? 'its Launch process is suspended' : null;
 }
 
-/** Members that have run for minutes without a Node. Each stands for its node under the instance's ID. */
-export function findUnjoined({ cloud }: NodeFacts, classified: readonly ClassifiedNode[]): readonly Candidate[] {
+/** Members that have run for minutes without a Node, or whose deleted Node still has volumes attached. */
+export function findUnjoined(facts: NodeFacts, classified: readonly ClassifiedNode[]): readonly Candidate[] {
   const joined = new Set(classified.map(({ node }) => node.instanceId));
-  return cloud.groups
+  return facts.cloud.groups
     .filter((group) => explainBusy(group) === null && !group.suspended.includes('Terminate'))
-    .flatMap(({ name: group, unjoined = [] }) =>
-      unjoined
+    .flatMap((group) =>
+      listMembersWithoutNode(facts, group)
         .filter(({ instanceId }) => !joined.has(instanceId))
-        .map(({ instanceId, zone }) => ({
-          ...{ node: instanceId, nodeUid: 'unjoined', instanceId, group, zone },
-          ...{ pods: 0, ready: false, isHung: true, isUnjoined: true },
-        })),
+        .map((member) => ({ ...member, group: group.name, pods: 0, ready: false, isHung: true, isUnjoined: true })),
     );
+}
+
+/** A member that never joined stands for its node under the instance's ID. No Node has these uids. */
+function listMembersWithoutNode(
+  { cluster, cloud }: NodeFacts,
+  { unjoined = [], memberIds, leftAlone, zones: [zone = ''] }: GroupFacts,
+): Pick<Candidate, 'node' | 'nodeUid' | 'instanceId' | 'zone'>[] {
+  const deleted = (cluster.deleted ?? []).filter(({ instanceId }) => {
+    // Healthy instances are not listed.
+    const state = cloud.machines.find((one) => one.instanceId === instanceId)?.state ?? 'running';
+    const isManaged = memberIds.includes(instanceId) && !leftAlone.some((one) => one.instanceId === instanceId);
+    return isManaged && (state === 'running' || state === 'stopped');
+  });
+  return [
+    ...unjoined.map((one) => ({ node: one.instanceId, nodeUid: 'unjoined', ...one })),
+    ...deleted.map((one) => ({ ...one, nodeUid: 'deleted', zone })),
+  ];
 }
 
 export function listUnjoinedIds(work: ReplacementPlanData): string[] {

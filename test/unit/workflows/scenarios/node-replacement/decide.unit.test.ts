@@ -125,6 +125,22 @@ describe('the verdict on the cluster', () => {
     expect(beside.work.waves).toMatchObject([{ nodes: [{ instanceId: 'i-1' }] }]);
   });
 
+  it.each([
+    ['runs', {}, {}, true],
+    ['is stopped', { state: 'stopped' }, {}, true],
+    ['is in Standby', {}, { leftAlone: [{ instanceId: 'i-9', lifecycle: 'Standby' }] }, false],
+    ['has an unknown state', { state: 'unknown' }, {}, false],
+  ])('an instance that %s, and whose deleted Node has volumes attached', (_state, machine, group, isReplaced) => {
+    const facts = factsOf([{ id: 'i-9', machine }, ...livingNodes(5)], group);
+    const nodes = facts.cluster.nodes.slice(1);
+    const cluster = { ...facts.cluster, nodes, deleted: [{ node: 'node-i-9', instanceId: 'i-9' }] };
+    const replaced = {
+      work: { waves: [{ keepsSize: true, nodes: [{ node: 'node-i-9', instanceId: 'i-9' }] }] },
+      draft: { approvalBecause: expect.stringContaining('i-9 has no Node') },
+    };
+    expect(decide(admitted(), { ...facts, cluster })).toMatchObject(isReplaced ? replaced : { kind: 'refuse' });
+  });
+
   it('drains no live node while an instance refresh is in progress', () => {
     const { draft } = proceed(factsOf(livingNodes(5), { refresh: 'refresh-1' }), { drainNodes: ['node-i-b0'] });
     expect(draft.preconditions.find(({ met }) => !met)).toMatchObject({
