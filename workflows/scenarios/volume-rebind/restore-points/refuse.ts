@@ -1,10 +1,12 @@
 /** The refusal for a PVC without a usable restore point. Pure. */
 
 import { listPassedOver, sortNewestFirst } from '../../../../contracts/restore-points/select.ts';
+import { quoteAll } from '../../../../lib/shell-quote.ts';
 import { formatList } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listOtherVolumes, suggestOtherVolumes } from '../ebs/other-volumes.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindRequest, Refusal } from '../model.ts';
 import { findEbsOption } from '../options.ts';
 import { storageRoute } from '../storage.ts';
@@ -43,9 +45,29 @@ export function refuseWithoutPoint(
           `an earlier rollback abandoned the data in ${listIds(givenUp)}; to restore it regardless, pass one as snapshotId or backup`,
         ]),
   ];
+  const hasNoCopy = code === 'no-snapshot' && lines.length === 1 && !alternatives && choice.points.length === 0;
+  const next = hasNoCopy ? adviseEmptyVolume(input, facts) : undefined;
   return (
-    refuseTooEarly(input, choice, code) ?? { ...refuse(code, lines.join('; ')), ...(alternatives && { alternatives }) }
+    refuseTooEarly(input, choice, code) ?? {
+      ...refuse(code, lines.join('; '), next),
+      ...(alternatives && { alternatives }),
+    }
   );
+}
+
+/** Only for a volume that EC2 confirms as lost. Deleting any other PVC could destroy its data. */
+function adviseEmptyVolume(
+  { namespace, pvc }: VolumeRebindInput,
+  { cluster, ec2Volume }: RebindFacts,
+): string | undefined {
+  if (cluster.claim === null || classifyLoss(ec2Volume, cluster.volume?.zone ?? null).kind !== 'lost') return undefined;
+  const pods = cluster.consumers.flatMap((consumer) => consumer.pods.map(({ name }) => `pod/${name}`));
+  const command = `kubectl ${quoteAll(['-n', namespace, 'delete', `pvc/${pvc}`, ...pods])}`;
+  const isRecreated = cluster.consumers.some(({ claimTemplate }) => claimTemplate !== null);
+  const recreation = isRecreated
+    ? 'Its StatefulSet recreates the PVC.'
+    : 'Then create the PVC again from its manifest or chart.';
+  return `No copy was found. If you know of a snapshot, pass it with --snapshot-id. To start on an empty volume instead, run \`${command}\`. ${recreation}`;
 }
 
 function refuseWithoutSnapshot(input: VolumeRebindInput, facts: RebindFacts, { eligible, best }: PointChoice): Refusal {

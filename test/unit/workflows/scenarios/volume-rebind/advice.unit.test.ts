@@ -121,3 +121,22 @@ it.each<[string, Change, readonly string[]]>([
   }
   expect(refusals).toEqual(expected);
 });
+
+it.each([
+  ['a StatefulSet', { metadata: { name: 'data' } }, 'Its StatefulSet recreates the PVC'],
+  ['a manifest', null, 'create the PVC again'],
+])('without any copy, a lost PVC of %s can start empty', (_owner, claimTemplate, recreation) => {
+  const consumers = [{ ...consumer, claimTemplate, pods: [{ name: 'db-0' }] }];
+  const { next } = verdict({ seen: { consumers }, ec2Snapshots: none });
+  expect(next).toMatch(/`kubectl -n production delete pvc\/\S+ pod\/db-0`/);
+  expect(next).toContain(recreation);
+});
+
+it.each([
+  ['is intact', alive],
+  ['has an unknown state', { ...lost, state: 'unknown' }],
+])('no advice deletes a PVC whose volume %s', (_state, ec2Volume) => {
+  const refusal = verdict({ ec2Volume, ec2Snapshots: none }, { force: true });
+  expect(refusal.code).toBe('no-snapshot');
+  expect(refusal.next).toBeUndefined();
+});
