@@ -31,6 +31,8 @@ import { UndoStack } from './undo-stack.ts';
 import type { Verification } from './verify.ts';
 import { problemsOf, verifyAll } from './verify.ts';
 
+const lateCancelNote = 'The cancel request arrived after the last step, so nothing was rolled back';
+
 /**
  * Invariants:
  * 1. Nothing changes before there is a plan and, if approval is required, before that exact plan is approved.
@@ -51,6 +53,7 @@ export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memo
   announceMigration(run);
   try {
     const result = await run.scope.run(() => lifecycle(scenario, input, run, carry));
+    if (run.scope.consideredCancelled) run.remark({ notes: [lateCancelNote] });
     return run.forStarter(await CancellationScope.nonCancellable(() => close(run, result)));
   } catch (error) {
     if (error instanceof ContinueAsNew) throw error;

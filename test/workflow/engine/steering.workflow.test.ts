@@ -152,6 +152,22 @@ describe('cancel', () => {
     });
   });
 
+  it('during the last check is named in the result', async () => {
+    const world = new LadderWorld();
+    const [gate, { evidence }] = [barrier(), world];
+    world.evidence = () => gate.wait().then(evidence);
+    await withLadder(address, world, async (start) => {
+      const handle = await start();
+      await gate.arrived;
+      await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'jo' }] });
+      gate.open();
+      expect(await handle.result()).toMatchObject({
+        status: 'recovered',
+        notes: [expect.stringContaining('nothing was rolled back')],
+      });
+    });
+  });
+
   it('reverts nothing past the point of no return, but still puts back what was suspended', async () => {
     const world = new LadderWorld();
     const gate = barrier();
