@@ -77,7 +77,7 @@ export const coreCodes = {
   'key-unusable': withDecision(permanent('Enable the named KMS key and allow the worker to use it')),
   'object-archived': withDecision(
     permanent(
-      'The S3 object is in an archive storage class. Run `aws s3api restore-object` for it, wait until it is restored',
+      'The S3 object is in an archive storage class. Run `aws s3api restore-object --bucket BUCKET --key KEY --restore-request Days=7`, wait until it is restored',
     ),
   ),
   'not-yet': transient('The resource did not reach the expected state in time. The step keeps waiting.'),
