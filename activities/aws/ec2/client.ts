@@ -21,7 +21,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { unarchivedDays } from '../../../contracts/backup-tools.ts';
-import { BatchedReads, SharedReads } from '../../../lib/shared-reads.ts';
+import { SharedReads } from '../../../lib/shared-reads.ts';
 import { abortOptions, withMiddleware } from '../core/client.ts';
 import { clientsByAccess, type RoleResolver } from '../core/cluster-scope.ts';
 import { roleConnection } from '../core/connection.ts';
@@ -48,9 +48,9 @@ import {
   snapshotOf,
   volumeOf,
 } from './translate.ts';
+import { type VolumeAnswer, VolumeLookup } from './volume-lookup.ts';
 
 const perPage = 500;
-const valuesPerFilter = 200;
 
 /** DetachVolume errors for a volume that is deleted, detached, or attached to another instance. */
 const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
@@ -65,8 +65,6 @@ const unknownSnapshot: readonly string[] = [
   'InvalidParameterValue',
 ];
 
-type VolumeLookup = Ec2Volume | { readonly notFound: string };
-
 export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
   return clientsByAccess(getRole, (access) => new AwsEc2Region(access));
 }
@@ -78,7 +76,10 @@ class AwsEc2Region implements Ec2Region {
   readonly #ec2Once: EC2Client;
   readonly #sts: STSClient;
   readonly #shared = new SharedReads();
-  readonly #volumes = new BatchedReads<VolumeLookup>((ids) => this.#volumesById(ids));
+  readonly #volumes = new VolumeLookup({
+    get: (id) => this.#volumeAlone(id),
+    list: (ids) => this.#volumesWhere({ 'volume-id': ids }, `${ids.length} volumes`),
+  });
   readonly #volumeQueries = new MergedQueries((filters, signal) =>
     this.#volumesWhere(filters, JSON.stringify(filters), signal),
   );
@@ -120,25 +121,11 @@ class AwsEc2Region implements Ec2Region {
     return this.#shared.read('caller', ask, signal);
   }
 
-  /** Concurrent recoveries share calls, because EC2 limits the request rate per account. */
-  volume(volumeId: string, signal?: AbortSignal): Promise<VolumeLookup> {
-    return this.#volumes.read(volumeId, signal);
+  volume(volumeId: string, signal?: AbortSignal): Promise<VolumeAnswer> {
+    return this.#volumes.find(volumeId, signal);
   }
 
-  async #volumesById(ids: readonly string[]): Promise<ReadonlyMap<string, VolumeLookup>> {
-    const seen = new Map<string, VolumeLookup>();
-    for (let start = 0; ids.length > 1 && start < ids.length; start += valuesPerFilter) {
-      const filters = { 'volume-id': ids.slice(start, start + valuesPerFilter) };
-      for (const volume of await this.#volumesWhere(filters, `${ids.length} volumes`))
-        seen.set(volume.volumeId, volume);
-    }
-    // Absence from a filtered list proves nothing. A query by ID returns an explicit NotFound.
-    const rest = ids.filter((id) => !seen.has(id));
-    await Promise.all(rest.map(async (id) => seen.set(id, await this.#volumeAlone(id))));
-    return seen;
-  }
-
-  #volumeAlone(volumeId: string): Promise<VolumeLookup> {
+  #volumeAlone(volumeId: string): Promise<VolumeAnswer> {
     return this.#call('EC2 DescribeVolumes', volumeId, false, async () => {
       try {
         const answer = await this.#ec2.send(
