@@ -30,6 +30,8 @@ export class DirectCalls {
   readonly #outer = Context.current();
   readonly #closed = new AbortController();
   #count = 0;
+  /** The planner's own last line. */
+  #status = '';
 
   /** Create it inside the outer activity. `interceptors` see each call as an activity with the ID `OUTER/N`. */
   constructor(activities: Activities, interceptors: readonly ActivityInterceptorsFactory[]) {
@@ -67,7 +69,10 @@ export class DirectCalls {
       try {
         const limitMs = Math.min(info.startToCloseTimeoutMs, deadline - Date.now());
         const own = { ...info, attempt, currentAttemptScheduledTimestampMs: Date.now() };
-        return await this.#attempt(own, args, { limitMs, lastError: lastFailure?.message });
+        const result = await this.#attempt(own, args, { limitMs, lastError: lastFailure?.message });
+        // Otherwise the error stays visible until the planner reports again.
+        if (attempt > 1) this.report(this.#status);
+        return result;
       } catch (error) {
         if (error instanceof ApplicationFailure && !error.nonRetryable) lastFailure = error;
         else if (!(error instanceof TimeoutFailure)) throw error;
@@ -88,6 +93,7 @@ export class DirectCalls {
 
   /** Shows a line to operators, in the heartbeat of the outer activity. */
   report(detail: HeartbeatDetail): void {
+    if (typeof detail === 'string') this.#status = detail;
     if (!this.#closed.signal.aborted) asyncLocalStorage.run(this.#outer, () => reportDetail(detail));
   }
 

@@ -23,12 +23,12 @@ const runRead = (read, own = {}, environment = createEnvironment(), input = {}) 
   );
 const failWith = (code) => vi.fn().mockRejectedValue(new RekindleError(code, 'no answer'));
 
-it('retries an outage, and shows it in the heartbeat', async () => {
+it('retries an outage, and shows it in the heartbeat while it lasts', async () => {
   const [environment, heartbeats] = [createEnvironment(), []];
   environment.on('heartbeat', (detail) => heartbeats.push(detail));
   const read = vi.fn().mockRejectedValueOnce(new RekindleError('unavailable', 'no answer')).mockResolvedValue(7);
   expect(await runRead(read, {}, environment)).toBe(7);
-  expect(heartbeats).toEqual([{ activity: 'read', attempt: 2, lastError: 'no answer' }]);
+  expect(heartbeats).toEqual([{ activity: 'read', attempt: 2, lastError: 'no answer' }, '']);
 });
 
 it.each([
