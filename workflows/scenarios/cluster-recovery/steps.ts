@@ -15,6 +15,8 @@ import { type OpenChildren, runChildren } from './run-children.ts';
 
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
+/** What each further volume adds to a batch, in API calls and in the worker. docs/benchmarks.md has the measurement. */
+const secondsPerVolume = 0.7;
 
 const layerSteps: Readonly<Record<Layer, Required<Pick<Step, 'label' | 'title'>>>> = {
   'control-plane': {
@@ -213,7 +215,9 @@ function expectedOf({ parts }: LayerPlanData): number {
     const rank = part.slug === 'volume-rebind' ? 0 : part.rank;
     longest.set(rank, Math.max(longest.get(rank) ?? 0, expectedSeconds));
   }
-  return [...longest.values()].reduce((sum, seconds) => sum + seconds, 0);
+  const volumes = parts.filter(({ part }) => part.slug === 'volume-rebind').length;
+  const forOtherVolumes = Math.floor(Math.max(0, volumes - 1) * secondsPerVolume);
+  return [...longest.values()].reduce((sum, seconds) => sum + seconds, forOtherVolumes);
 }
 
 /**

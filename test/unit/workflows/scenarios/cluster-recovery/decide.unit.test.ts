@@ -3,7 +3,7 @@ import type { PlanPreview } from '../../../../../workflows/engine/preview-plan.t
 import type { ClusterRecoveryInput } from '../../../../../workflows/scenarios/cluster-recovery/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cluster-recovery/decide.ts';
 import type { ChildPreview, LayerAssessment } from '../../../../../workflows/scenarios/cluster-recovery/model.ts';
-import { planOfLayer } from '../../../../../workflows/scenarios/cluster-recovery/steps.ts';
+import { planOfLayer, recoverLayer } from '../../../../../workflows/scenarios/cluster-recovery/steps.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
 const well: PlanPreview = { kind: 'nothing-to-do', code: 'etcd-healthy', message: 'all is well' };
@@ -196,4 +196,13 @@ describe('who agrees', () => {
     expect(draft.approvalBecause).toBe(layers === doubtful ? 'volume-rebind/prod/shop/a: data is there' : undefined);
     expect(draft.approvedByStep).toBe(approval === 'each' ? true : undefined);
   });
+});
+
+it.each([
+  [1, 28],
+  [100, 97],
+])('the first estimate for %i volumes is %i s', (count, seconds) => {
+  const parts = Array.from({ length: count }, (_, index) => claim(`data-${index}`, planned(String(index), 28)));
+  const { work } = proceeding([seen('data', ...parts)]);
+  expect(recoverLayer('data', { work })).toMatchObject([{ expectedSeconds: seconds }]);
 });
