@@ -94,12 +94,12 @@ const kindsOfWorkloads: Readonly<Record<string, string>> = {
   replicationcontrollers: 'ReplicationController',
 };
 
-/** Uses the backup's HorizontalPodAutoscalers and KEDA ScaledObjects. A paused ScaledObject has no HorizontalPodAutoscaler. */
+/** Uses the backup's HorizontalPodAutoscalers and KEDA ScaledObjects. A paused ScaledObject has no HorizontalPodAutoscaler, and a backup may omit custom resources. */
 export function indexAutoscaled(saved: Iterable<SavedObject>): CreatedContext['autoscaled'] {
   const targets = new Map<string, true | 'including-zero'>();
   for (const { resource, namespace, object } of saved) {
-    const isKeda = resource === 'scaledobjects.keda.sh';
-    if (!isKeda && resource !== 'horizontalpodautoscalers.autoscaling') continue;
+    if (resource !== 'scaledobjects.keda.sh' && resource !== 'horizontalpodautoscalers.autoscaling') continue;
+    const isKeda = [object, ...(object.metadata.ownerReferences ?? [])].some(({ kind }) => kind === 'ScaledObject');
     const { kind = 'Deployment', name } = fieldsOf(fieldsOf(object.spec).scaleTargetRef);
     const target = `${kind} ${namespace}/${name}`;
     if (isKeda || !targets.has(target)) targets.set(target, isKeda ? 'including-zero' : true);

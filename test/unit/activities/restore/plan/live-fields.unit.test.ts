@@ -39,6 +39,7 @@ it.each([
   ['KEDA', 0, [scaledObject, saveHpa()], 'same'],
   ['KEDA, listed after its HPA', 0, [saveHpa(), scaledObject], 'same'],
   ['KEDA, paused during the backup', 5, [scaledObject], 'same'],
+  ['KEDA, of which the backup has only the HPA', 0, [saveHpa({ ownerReferences: [{ kind: 'ScaledObject' }] })], 'same'],
   ['an HPA', 5, [saveHpa()], 'same'],
   ['an HPA', 0, [saveHpa()], 'update'],
   ['nothing', 5, [], 'update'],
