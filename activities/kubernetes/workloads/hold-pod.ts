@@ -20,6 +20,7 @@ import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, Releas
 import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
 import { listDistinct, pauseReconcilers, resumeReconcilers, settleMs } from './pause-reconcilers.ts';
+import { retainTerminatingPvcs } from './terminating-pvcs.ts';
 
 /** Per attempt. Temporal retries for five minutes before the recovery waits for an operator. */
 const limitSeconds = 60;
@@ -108,6 +109,7 @@ export async function holdWorkload(
 ): Promise<HeldWorkload> {
   const { workload, pod, recoveryId, workflowId } = input;
   const holder = { recoveryId, workflowId };
+  await retainTerminatingPvcs(port, workload, pace.signal());
   const paused = await pauseReconcilers(port, input, pace);
   const record =
     pod === undefined

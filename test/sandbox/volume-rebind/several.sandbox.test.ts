@@ -4,7 +4,7 @@ import { renderBriefPlan } from '../../../client/cli/render/plan.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
-import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
+import { readyPods, whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { type Ground, openGround } from '../../apps/ground.ts';
 import { makeUnique } from '../../apps/installation.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
@@ -77,4 +77,23 @@ it('keeps the volumes of Terminating PVCs with --all-lost', async () => {
   expect(await listVolumes()).toEqual(before);
   const { items } = await api.list(resources.claims, { namespace });
   expect(items.map(({ metadata }) => metadata.deletionTimestamp)).toEqual(names.map(() => undefined));
+});
+
+it("keeps the volume of a pod's other Terminating PVC", async () => {
+  const { api, cloud } = ground.prod;
+  const extra = { namespace, name: 'extra' };
+  const spec = { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources: { requests: { storage: '1Gi' } } };
+  await api.create(resources.claims, { metadata: extra, spec });
+  const volumes = [names[2], extra.name].map((claimName, index) => ({
+    name: ['data', 'extra'][index],
+    persistentVolumeClaim: { claimName },
+  }));
+  await api.patch(resources.deployments, { namespace, name: names[2] }, { spec: { template: { spec: { volumes } } } });
+  const { handle } = await whenBound(api, namespace, extra.name);
+  await readyPods(api, namespace, names[2]);
+  for (const name of [names[2], extra.name]) await api.delete(resources.claims, { namespace, name });
+  const { status, result } = await recover('--all-lost');
+  expect(status, JSON.stringify(result)).toBe('recovered');
+  expect((await whenBound(api, namespace, extra.name)).handle).toBe(handle);
+  expect(await cloud.volume(handle)).toMatchObject({ State: 'in-use' });
 });

@@ -231,3 +231,20 @@ describe('what watches over a held workload', () => {
     ]);
   });
 });
+
+it('a stop keeps the volumes of the Terminating PVCs that the workload uses, and no others', async () => {
+  const { cluster, holdWorkload, by } = world();
+  const deletionTimestamp = '2026-01-01T00:00:00Z';
+  const pvcs = { deleted: { deletionTimestamp }, kept: {}, unused: { deletionTimestamp } };
+  for (const [name, metadata] of Object.entries(pvcs)) {
+    cluster.add(kinds.claim, { metadata: { namespace, name, ...metadata }, spec: { volumeName: name } });
+    cluster.add(kinds.volume, { metadata: { name }, spec: { persistentVolumeReclaimPolicy: 'Delete' } });
+  }
+  cluster.add(kinds.pod, {
+    metadata: { namespace, name: 'db-0', ownerReferences: [{ ...by('a').workload, controller: true }] },
+    spec: { volumes: ['deleted', 'kept'].map((claimName) => ({ persistentVolumeClaim: { claimName } })) },
+  });
+  await holdWorkload(by('a'));
+  const policies = (await cluster.list(kinds.volume)).map(({ spec }) => spec.persistentVolumeReclaimPolicy);
+  expect(policies).toEqual(['Retain', 'Delete', 'Delete']);
+});
