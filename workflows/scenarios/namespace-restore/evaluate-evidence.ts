@@ -56,7 +56,7 @@ export function evaluateReady(
     ...(others.ready === 0 || hasFailed
       ? []
       : [
-          `${plural(others.ready, 'custom controller or Service has', 'custom controllers or Services have')} the expected pods and addresses`,
+          `${plural(others.ready, 'custom controller or Service', 'custom controllers or Services')} with the expected pods and addresses`,
         ]),
     ...resting,
   ].join('; ');
