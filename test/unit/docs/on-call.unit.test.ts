@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { commandLoaders } from '../../../client/cli/commands/loaders.ts';
+import { selectPvcs } from '../../../client/cli/commands/recover.ts';
 import type { CommandName } from '../../../client/cli/commands.ts';
 import { readRecovery } from '../../../client/cli/read-recovery.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
@@ -27,6 +28,8 @@ it.each([...new Set(lines)])('the CLI accepts the options and input of `%s`', as
   const slug = target === undefined ? args[0] : /scenario ([a-z-]+)/.exec(target.description())?.[1];
   const clusters = slug === 'cross-cluster-restore' ? { prod: {}, dr: {} } : { prod: {} };
   const settings = { environment: { actor: 'test' }, inventory: { clusters } };
-  const { input } = readRecovery(slug, (target ?? command).opts(), settings);
+  const { input } = args.includes('--all-lost')
+    ? readRecovery('cluster-recovery', selectPvcs(target), settings)
+    : readRecovery(slug, (target ?? command).opts(), settings);
   expect(input.cluster).toBe(Object.keys(clusters).at(-1));
 });
