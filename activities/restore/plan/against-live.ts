@@ -46,7 +46,8 @@ export async function planAgainstLive(
   context: ComparisonContext,
 ): Promise<ActionDecision> {
   const { saved } = wanted;
-  if (found === null || matchesModifier(saved, context)) return compareWithLive(wanted, found, context);
+  if (found === null || matchesModifier(saved, { modifiers: context.modifiers }))
+    return compareWithLive(wanted, found, context);
   const { resource, namespace, name } = saved;
   const keepsReplicas = context.autoscaled?.(saved) || undefined;
   const kept = keepsReplicas === undefined ? {} : { keepsReplicas };

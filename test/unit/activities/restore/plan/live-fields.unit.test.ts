@@ -19,9 +19,9 @@ function save(resource, { apiVersion, kind }, spec, metadata = {}) {
   return { ...ref, resource, object: { apiVersion, kind, metadata: { ...ref, ...metadata }, spec } };
 }
 
-async function plan(selected, { others = [], existing = 'update' } = {}) {
+async function plan(selected, { others = [], existing = 'update', modifiers = [] } = {}) {
   const live = await LiveKinds.of(cluster, new AbortController().signal);
-  const options = { existing, namespaceMapping: {}, modifiers: [] };
+  const options = { existing, namespaceMapping: {}, modifiers };
   const sources = { cluster, live, options, volumes: new Map(), returning: new Set(), saved: [selected, ...others] };
   return (await planObjects([selected], sources)).objects[0];
 }
@@ -61,6 +61,14 @@ const sized = (storage, storageClassName = 'gp3') => ({ storageClassName, resour
 const setSpec = (image, ...size) => ({
   template: { image },
   volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: sized(...size) }],
+});
+
+it('a bound PVC is compared although there are modifiers for other objects', async () => {
+  const spec = { ...sized('2Gi'), volumeName: 'pv-1' };
+  const patches = [{ operation: 'replace', path: '/spec/replicas', value: '0' }];
+  const modifiers = [{ conditions: { groupResource: 'deployments.apps' }, patches }];
+  cluster.add(pvc, { metadata: ref, spec });
+  expect(await plan(save('persistentvolumeclaims', pvc, spec), { modifiers })).toMatchObject({ action: 'same' });
 });
 
 it('an expanded PVC does not differ', async () => {
