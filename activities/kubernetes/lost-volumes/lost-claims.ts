@@ -7,7 +7,7 @@ import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
-import { listPvcNames } from '../api/objects.ts';
+import { hasPodFinished, listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
 import { getEbsVolumeId, isEphemeral } from '../volumes/volume-state.ts';
@@ -81,7 +81,7 @@ export async function findTerminatingClaims(
   const found: LostClaim[] = [];
   for (const [namespace, own] of groupBy(terminating, ({ metadata }) => metadata.namespace ?? '')) {
     const pods = (await port.list<Pod>(kinds.pod, { namespace }, signal)).filter(
-      ({ metadata, status }) => !metadata.deletionTimestamp && !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
+      (pod) => !pod.metadata.deletionTimestamp && !hasPodFinished(pod),
     );
     for (const { name } of own.map(({ metadata }) => metadata)) {
       const user = pods.find((pod) => listPvcNames(pod).includes(name));
