@@ -54,6 +54,7 @@ it('adds a group that the access entry lacks, and keeps its other groups', async
 it('names the gap of every feature, and calls a forbidden read unknown', async () => {
   await user.revokeAll();
   const findings = await user.runDoctor();
+  expect(findings.find(({ check }) => check === 'cluster shop-prod: API').found).toContain('is reachable');
   const gaps = findings.filter(({ check, state }) => check.includes('permissions, ') && state !== 'ok');
   expect(gaps.map(({ check }) => check.split(', ')[1])).toEqual(listFeatures({ kind: 'eks' }));
   expect(findings.find(({ check }) => check === 'cluster shop-prod: Velero')).toMatchObject({ unknown: 'forbidden' });
