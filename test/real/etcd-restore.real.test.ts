@@ -140,13 +140,12 @@ describe('with agents under the systemd unit', () => {
 
   test('two corrupt members: all are restored from the snapshot', async () => {
     await corrupt(second, third);
-    const { result, evidence } = await recover('etcd-restore');
+    const report = await recover('etcd-restore');
     // One member cannot tell whether the other two had committed further writes, so the list of lost objects may be incomplete.
-    expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toMatchObject([
-      { outcome: 'unknown', source: 'the old data' },
-    ]);
-    expect(result?.status).toBe('partial');
-    await expectData('older');
+    expect(report.evidence.find(({ source }) => source === 'the old data')?.detail).toContain(
+      'based on the data of 1 of 3 members, and the others may have had later writes',
+    );
+    await expectRestored(report, 'older');
   });
 
   test('three corrupt members that crash-looped for six minutes are restored from the same snapshot again', async () => {
