@@ -3,6 +3,7 @@ import { truncateSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expandFeatures } from '../../contracts/features.ts';
 import { getCopyPod, getScratchNamespace } from '../../contracts/restore-test.ts';
 import { Database } from './lab/database.ts';
 import { ec2 } from './lab/ec2-hardware.ts';
@@ -16,7 +17,7 @@ import { createSnapshot, until } from './lab/volumes.ts';
 const [primary, replica] = ['primary', 'replica'].map((role) => new Database('tested', `ledger-${role}-0`));
 /** Records each archived segment with its sender's address. Any pod can reach it. */
 const archive = new Database('tested-archive');
-const features = ['restore-test', 'claim-staging', 'consistency-check'];
+const features = [...expandFeatures(['restore-test'])];
 let isWriting = true;
 let writes = Promise.resolve();
 
