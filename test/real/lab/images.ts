@@ -30,9 +30,11 @@ async function postgres(tag: string): Promise<Image> {
 
 export async function listClusterImages(): Promise<Image[]> {
   const [base, tools] = [await partPath('debian-base'), await partPath('debian-tools')];
+  // Without this file, nft lists protocols by number. kube-proxy's hourly full sync then deletes every Service's rules as stale.
+  const protocols = { '/etc/protocols': await partPath('debian-host', 'etc', 'protocols') };
   const kubernetes = async (program: string): Promise<Image> => ({
     tag: `registry.k8s.io/${program}:v${partVersions.kubeadm}`,
-    layers: [base, tools, { [`/usr/local/bin/${program}`]: await partPath('kubeadm', 'bin', program) }],
+    layers: [base, tools, protocols, { [`/usr/local/bin/${program}`]: await partPath('kubeadm', 'bin', program) }],
   });
   const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'];
   const sleep = { Entrypoint: ['/bin/sleep', 'infinity'] };
