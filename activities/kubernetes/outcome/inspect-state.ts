@@ -27,7 +27,7 @@ import type { LostClaim } from '../lost-volumes/contract.ts';
 import { getEbsVolumeId, zoneOfVolume } from '../volumes/volume-state.ts';
 import { templateOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { Outcome, OutcomeCheckInput, OutcomeProblem, OutcomeScope } from './contract.ts';
-import { findUnrelatedFailures } from './unrelated-failures.ts';
+import { explainUnrelatedPvc, findUnrelatedFailures } from './unrelated-failures.ts';
 import { adviseScheduling } from './unscheduled-pods.ts';
 
 export type Symptom = Diagnosis & OutcomeProblem;
@@ -93,7 +93,14 @@ export function inspectState(
   const unrelated = findUnrelatedFailures(input, state.nodes, groups);
   const diagnosed: readonly Diagnosed[] = [
     ...listNamespaces(state, input),
-    ...pvcs.map((object) => ({ kind: kinds.claim, object, diagnosis: diagnosePvc(object) })),
+    ...pvcs.map((object) => {
+      const diagnosis = diagnosePvc(object);
+      return {
+        kind: kinds.claim,
+        object,
+        diagnosis: diagnosis && { ...diagnosis, unrelated: explainUnrelatedPvc(object, state.pods, unrelated) },
+      };
+    }),
     ...workloads.map((workload) => ({
       ...workload,
       diagnosis: withDataAdvice(diagnoseWorkload(workload, context, unrelated), workload, input, now),

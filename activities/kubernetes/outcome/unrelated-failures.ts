@@ -2,8 +2,8 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 import { instanceIdOf, isEvacuated } from '../api/node-objects.ts';
-import type { Node, PodSpec } from '../api/objects.ts';
-import { isNodeBoundPod } from '../api/objects.ts';
+import type { KubernetesObject, Node, Pod, PodSpec } from '../api/objects.ts';
+import { isNodeBoundPod, listPvcNames } from '../api/objects.ts';
 import { parseTime } from '../health/pods.ts';
 import type { UnrelatedFailures } from '../health/workloads.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
@@ -65,6 +65,18 @@ export function findUnrelatedFailures(
         : null;
     },
   };
+}
+
+/** A PVC is unrelated only if all its pods are. Without a pod, nothing shows where it was used. */
+export function explainUnrelatedPvc(
+  { metadata: { namespace, name } }: KubernetesObject,
+  pods: readonly Pod[],
+  unrelated: UnrelatedFailures,
+): string | null {
+  const reasons = pods
+    .filter((pod) => pod.metadata.namespace === namespace && listPvcNames(pod).includes(name))
+    .map(({ spec }) => unrelated.explainTemplate(spec));
+  return reasons.includes(null) ? null : (reasons[0] ?? null);
 }
 
 /** The node as its group would launch it in that zone. */

@@ -176,7 +176,9 @@ describe('dead nodes', () => {
       ),
     );
     const isRepaired = readyInTime.length === mending.instances.length;
-    expect(isRepaired ? ['recovered', 'nothing-to-do'] : ['recovered']).toContain(result.status);
+    expect(isRepaired ? ['recovered', 'nothing-to-do'] : ['recovered'], JSON.stringify(result)).toContain(
+      result.status,
+    );
     // The group may have been the first to end the instance: then the reply to our own end of it was never lost.
     const unused = (await access.front.faults()).rules.map(({ id }) => id);
     expect(unused).not.toContain(rules[0]?.id);

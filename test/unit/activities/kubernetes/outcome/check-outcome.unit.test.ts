@@ -238,6 +238,29 @@ describe('the outcome check passes', () => {
     ]).toEqual([1, 1]);
   });
 
+  it('a node replacement despite a PVC that was recreated empty, only if none of its pods can run on its groups', async () => {
+    const spec = { providerID: 'aws:///us-east-1b/i-0123456789abcdef0', taints: [{ key: 'db', effect: 'NoSchedule' }] };
+    const member = object('Node', 'member', { spec, status: { conditions: conditions('True') } });
+    const emptied = pvc({ status: { phase: 'Bound' } }, { creationTimestamp: at(0) });
+    const former = object('PersistentVolume', 'former', {
+      spec: { claimRef: { namespace: 'shop', name: 'data', uid: 'former' } },
+      status: { phase: 'Released' },
+    });
+    const checkWith = (pods: KubernetesObject[], scope: object = { autoScalingGroups: ['db'] }) =>
+      check([...base, member, emptied, former, ...pods], { namespaces: null, infrastructureOnly: true, ...scope });
+    const elsewhere = pod({}, withPvc, { ownerReferences: [] });
+    const tolerations = [{ key: 'db', operator: 'Exists' }];
+    const tolerating = pod({}, { ...withPvc, tolerations }, { name: 'db', ownerReferences: [] });
+    const isAboutPvc = expect.stringMatching(/shop\/data.*recreated empty/);
+
+    const outcome = await checkWith([elsewhere]);
+    expect(outcome.ignored).toContainEqual(isAboutPvc);
+    expect(outcome.lines).not.toContainEqual(isAboutPvc);
+    for (const pods of [[], [tolerating], [elsewhere, tolerating]])
+      expect((await checkWith(pods)).lines).toContainEqual(isAboutPvc);
+    expect((await checkWith([elsewhere], {})).lines).toContainEqual(isAboutPvc);
+  });
+
   describe('a node replacement despite the DaemonSet and static pods of a fenced node', () => {
     const scope = { namespaces: null, infrastructureOnly: true, fencedNodes: ['a'] } as const;
     const labels = { 'node-role.kubernetes.io/control-plane': '' };
