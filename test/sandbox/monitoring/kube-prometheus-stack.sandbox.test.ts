@@ -50,6 +50,7 @@ const node = (name: string) =>
   `kube_node_status_condition{${stateMetrics},namespace="monitoring",node="${name}",condition="Ready",status="true"}`;
 const lostPvc = `kube_persistentvolumeclaim_status_phase{${stateMetrics},namespace="shop",persistentvolumeclaim="data",phase="Lost"}`;
 const server = 'up{job="rekindle-server",namespace="dr"}';
+const scheduledCheck = 'rekindle_check_scheduled{job="rekindle-server",namespace="dr",cluster="prod"}';
 const worker = 'up{job="dr/rekindle-worker",namespace="dr"}';
 const healthyEks: Series = {
   [apiserver]: up,
@@ -57,6 +58,7 @@ const healthyEks: Series = {
   [node('b')]: up,
   [lostPvc]: down,
   [server]: up,
+  [scheduledCheck]: up,
   [worker]: up,
 };
 
@@ -86,6 +88,7 @@ it.each<[string, Series, string[]]>([
   ],
   ['a dead node', { [node('a')]: fails }, ['NodeNotReady', 'NodeUnready', 'NodesNotReady']],
   ['a lost PVC', { [lostPvc]: up }, ['PersistentVolumeClaimLost']],
+  ['a server without metrics about checks', { [scheduledCheck]: '_x40' }, ['RekindleCheckMetricsAbsent']],
   ['Rekindle down', { [server]: fails, [worker]: fails }, ['RekindleServerDown', 'RekindleWithoutWorker']],
 ])('%s fires exactly the expected alerts', (_name, series, firing) => {
   const exp_samples = firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 }));
