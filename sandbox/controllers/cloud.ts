@@ -61,12 +61,13 @@ export class Cloud {
 
   /** All instances of a cluster that EC2 still knows, terminated ones included. */
   async instances(cluster: string): Promise<Instance[]> {
+    // Only running instances have a status. In the other order, one that is terminated between the calls would look healthy.
+    const impaired = await this.#impaired();
     const found: Ec2Instance[] = [];
     const request = { Filters: filters({ [`tag:kubernetes.io/cluster/${cluster}`]: 'owned' }) };
     for await (const page of paginateDescribeInstances({ client: this.#client, pageSize: 1000 }, request)) {
       for (const reservation of page.Reservations ?? []) found.push(...(reservation.Instances ?? []));
     }
-    const impaired = await this.#impaired();
     return found
       .map((instance) => translateInstance(instance, impaired.has(instance.InstanceId ?? '')))
       .filter((instance) => instance !== undefined);
