@@ -1,3 +1,4 @@
+import { missedHeartbeatSeconds } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
@@ -16,6 +17,7 @@ import { listLiveNodes } from './terminated-instances.ts';
 const nodesPerCheck = 100;
 /** Concurrent patches. */
 const concurrency = 10;
+const recheckMs = 5_000;
 
 /**
  * Sets the out-of-service taint on nodes whose instance EC2 has just reported as stopped or terminated. Leaves others
@@ -32,23 +34,8 @@ export async function fenceNodes(
   let unproved = 0;
   for (let from = 0; from < nodes.length; from += nodesPerCheck) {
     const chunk = nodes.slice(from, from + nodesPerCheck);
-    const present = new Map(
-      (await port.list<Node>(kinds.node, {}, pace.signal())).map((node) => [node.metadata.name, node]),
-    );
-    const machines = await region.machines(chunk.map(({ instanceId }) => instanceId));
-    const state = new Map(machines.map((machine) => [machine.instanceId, machine]));
-    const there = chunk.filter(({ node, nodeUid }) => present.get(node)?.metadata.uid === nodeUid);
-    const proved = there.filter(({ instanceId }) => {
-      const machine = state.get(instanceId);
-      return machine !== undefined && isConfirmedDead(machine);
-    });
-    unproved += there.length - proved.length;
-    const live = await listLiveNodes(port, present.values(), machines, pace);
-    const back = proved.find(({ node }) => live.some(({ metadata }) => metadata.name === node));
-    if (back !== undefined) {
-      const description = `EC2 reports ${back.instanceId} as ${state.get(back.instanceId)?.state}`;
-      throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${description}`);
-    }
+    const { present, proved, unconfirmed } = await confirmDead(port, region, chunk, pace);
+    unproved += unconfirmed;
     if (proved.length > 0) await retainTerminatingPvcs(port, { nodes: proved }, pace.signal());
     await forEachLimited(proved, concurrency, async ({ node: name }) => {
       const node = present.get(name);
@@ -63,6 +50,39 @@ export async function fenceNodes(
     pace.report(`${fenced} of ${plural(nodes.length, 'node')} fenced`);
   }
   return `${fenced} fenced${unproved === 0 ? '' : `, ${unproved} not yet confirmed dead`}`;
+}
+
+interface DeadNodes {
+  readonly present: ReadonlyMap<string, Node>;
+  readonly proved: FenceInput['nodes'];
+  readonly unconfirmed: number;
+}
+
+/** A kubelet may have renewed its Lease just before its instance was terminated, so it gets the time to miss a heartbeat. */
+async function confirmDead(
+  port: KubernetesPort,
+  region: AutoScalingRegion,
+  nodes: FenceInput['nodes'],
+  pace: ActivityRuntime,
+): Promise<DeadNodes> {
+  const deadline = pace.now() + missedHeartbeatSeconds * 1000 + recheckMs;
+  for (;;) {
+    const present = new Map(
+      (await port.list<Node>(kinds.node, {}, pace.signal())).map((node) => [node.metadata.name, node]),
+    );
+    const machines = await region.machines(nodes.map(({ instanceId }) => instanceId));
+    const dead = new Map(machines.filter(isConfirmedDead).map(({ instanceId, state }) => [instanceId, state]));
+    const there = nodes.filter(({ node, nodeUid }) => present.get(node)?.metadata.uid === nodeUid);
+    const proved = there.filter(({ instanceId }) => dead.has(instanceId));
+    const live = await listLiveNodes(port, present.values(), machines, pace);
+    const back = proved.find(({ node }) => live.some(({ metadata }) => metadata.name === node));
+    if (back === undefined) return { present, proved, unconfirmed: there.length - proved.length };
+    const state = dead.get(back.instanceId);
+    const message = `node ${back.node} is Ready, although EC2 reports ${back.instanceId} as ${state}`;
+    if (state !== 'terminated' || pace.now() >= deadline) throw new RekindleError('machine-alive', message);
+    pace.report(message);
+    await pace.sleep(recheckMs);
+  }
 }
 
 /** Removes only the taints that this recovery set, and lets the Nodes of terminated instances go. */

@@ -42,6 +42,7 @@ function setUp({
   const cleaner = new TerminatedInstanceCleaner(api, region, pace);
   return {
     api,
+    pace,
     read: () => readNodes(api, [], pace.now(), pace.signal()),
     fence: () => fenceNodes(api, region, input, pace),
     clear: () => clearNodes(api, region, { ...input, which: 'all', patienceSeconds: 90 }, pace),
@@ -105,12 +106,24 @@ it.each([
 
 it.each([
   ['terminated', 25, '1 fenced'],
-  ['terminated', 15, 'machine-alive'],
+  ['terminated', 15, '1 fenced'],
+  ['terminated', 0, '1 fenced'],
   ['stopped', 25, 'machine-alive'],
   ['stopped', 55, '1 fenced'],
 ])('fencing a Ready node whose instance is %s and whose Lease is %i s old: %s', async (state, leaseAge, expected) => {
   const { fence } = setUp({ state, node: { instanceId: 'i-1', leaseAge } });
   expect(await fence().catch(({ code }) => code)).toBe(expected);
+});
+
+it('does not fence the Node of a terminated instance while a kubelet keeps renewing its Lease', async () => {
+  const { api, pace, fence } = setUp({ node: { instanceId: 'i-1', leaseAge: 2 } });
+  const list = api.list.bind(api);
+  api.list = async (kind, ...rest) =>
+    kind === nodeKinds.lease
+      ? [{ metadata: { name: 'node-1' }, spec: { renewTime: new Date(pace.now()).toISOString() } }]
+      : list(kind, ...rest);
+  await expect(fence()).rejects.toMatchObject({ code: 'machine-alive' });
+  expect(api.effects).toEqual([]);
 });
 
 it.each([
