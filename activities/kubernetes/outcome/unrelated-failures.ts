@@ -7,6 +7,7 @@ import { isNodeBoundPod, listPvcNames } from '../api/objects.ts';
 import { parseTime } from '../health/pods.ts';
 import type { UnrelatedFailures } from '../health/workloads.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
+import { hostLabel } from '../scheduler/pod-topology.ts';
 import type { OutcomeCheckInput } from './contract.ts';
 
 const elsewhere = 'it does not run on the Auto Scaling groups in scope';
@@ -36,8 +37,16 @@ export function findUnrelatedFailures(
   );
   // A group without a node does not show which pods it would take.
   const isUnrestricted = members.length === 0 || members.some((group) => group.nodes.length === 0);
+  const otherHosts = new Set(
+    nodes
+      .filter(({ metadata }) => !memberNames.has(metadata.name))
+      .flatMap(({ metadata }) => [metadata.name, metadata.labels?.[hostLabel]]),
+  );
+  // A node that no longer exists may have been a member.
   const mayRunOnGroups = (spec: PodSpec) =>
-    isUnrestricted || templates.some((node) => explainUnschedulable(node, spec, []) === null);
+    isUnrestricted ||
+    listNamedHosts(spec).some((host) => !otherHosts.has(host)) ||
+    templates.some((node) => explainUnschedulable(node, spec, []) === null);
   const existing = new Set(nodes.map(({ metadata }) => metadata.name));
   return {
     explainTemplate: (spec) => (spec === undefined || mayRunOnGroups(spec) ? null : elsewhere),
@@ -77,6 +86,16 @@ export function explainUnrelatedPvc(
     .filter((pod) => pod.metadata.namespace === namespace && listPvcNames(pod).includes(name))
     .map(({ spec }) => unrelated.explainTemplate(spec));
   return reasons.includes(null) ? null : (reasons[0] ?? null);
+}
+
+/** The nodes that a pod is bound to or requires, by name or hostname. */
+function listNamedHosts({ nodeName, nodeSelector, affinity }: PodSpec): readonly string[] {
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const required = terms
+    .flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields])
+    .filter(({ key, operator }) => operator === 'In' && [hostLabel, 'metadata.name'].includes(key))
+    .flatMap(({ values = [] }) => values);
+  return [nodeName ?? '', nodeSelector?.[hostLabel] ?? '', ...required].filter((host) => host !== '');
 }
 
 /** The node as its group would launch it in that zone. */

@@ -79,7 +79,7 @@ function createCluster(
     },
   };
   const group = { zones: ['b', 'c'], members: [{ instanceId: 'i-0123456789abcdef0' }] };
-  const machines = { region: () => ({ groups: async () => [group] }) as never };
+  const machines = { region: () => ({ groups: async () => [group], machines: async () => [] }) as never };
   const dependencies = { clusters: { cluster: () => port }, regions: { region: () => ({}) as never }, machines, pace };
   return { dependencies, reports, waited: () => (now - start) / 1000 };
 }
@@ -103,6 +103,15 @@ const unscheduled = {
   conditions: [{ type: 'PodScheduled', reason: 'Unschedulable', message: 'no cpu' }],
 };
 const withPvc = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+const requiring = (field: string, key: string, value: string) => ({
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [{ [field]: [{ key, operator: 'In', values: [value] }] }],
+      },
+    },
+  },
+});
 const crashed = { containerStatuses: [{ lastState: { terminated: { exitCode: 1, finishedAt: at(-2) } } }] };
 
 describe('the outcome check fails', () => {
@@ -259,6 +268,25 @@ describe('the outcome check passes', () => {
     for (const pods of [[], [tolerating], [elsewhere, tolerating]])
       expect((await checkWith(pods)).lines).toContainEqual(isAboutPvc);
     expect((await checkWith([elsewhere], {})).lines).toContainEqual(isAboutPvc);
+    for (const nodeName of ['member', 'replaced']) {
+      const bound = pod({}, { ...withPvc, nodeName }, { ownerReferences: [] });
+      expect((await checkWith([bound])).lines).toContainEqual(isAboutPvc);
+    }
+  });
+
+  it.each([
+    ['a node selector', (host) => ({ nodeSelector: { 'kubernetes.io/hostname': host } })],
+    ['a required hostname', (host) => requiring('matchExpressions', 'kubernetes.io/hostname', host)],
+    ['a required node name', (host) => requiring('matchFields', 'metadata.name', host)],
+  ])('a node replacement despite a Pending pod with %s, only if that node is in another group', async (_what, pin) => {
+    const spec = { providerID: 'aws:///us-east-1b/i-0123456789abcdef0' };
+    const member = object('Node', 'member', { spec, status: { conditions: conditions('True') } });
+    const scope = { namespaces: null, infrastructureOnly: true, autoScalingGroups: ['db'] } as const;
+    const checkWith = (host: string) =>
+      check([...base, member, deployment(), pod(unscheduled, { nodeName: undefined, ...pin(host) })], scope);
+
+    expect((await checkWith('a')).lines).toEqual([]);
+    expect((await checkWith('replaced')).lines).toEqual([expect.stringContaining('shop/web')]);
   });
 
   describe('a node replacement despite the DaemonSet and static pods of a fenced node', () => {
