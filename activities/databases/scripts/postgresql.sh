@@ -18,11 +18,14 @@ receiver=pg_stat_wal_receiver
 # PostgreSQL 9.5 lacks that view.
 [ "$(ask -c "select to_regclass('$receiver') is null")" != t ] || receiver="(select ''::text as status where false) r"
 
-# A standby tries to reach a restarted primary every five seconds.
+# A standby tries to reach a restarted primary every five seconds. An attempt that goes to the address of the deleted
+# pod hangs until TCP gives up after about 130 s, because the WAL receiver ignores connect_timeout.
+connecting="select exists (select from pg_stat_activity where backend_type = 'walreceiver') and not exists (select from $receiver)"
 attempts=0
-while [ "$attempts" -lt 20 ] && [ "$attempts" -lt $((seconds / 4)) ] &&
+wait_until=$(($(date +%s) + (seconds < 200 ? seconds * 4 / 5 : 160)))
+while [ "$attempts" -lt 20 ] && [ "$attempts" -lt $((seconds / 4)) ] && [ "$(date +%s)" -lt "$wait_until" ] &&
   [ "$(ask -c "select pg_is_in_recovery() and not exists (select from $receiver where coalesce(status, 'streaming') = 'streaming')")" = t ]; do
-  attempts=$((attempts + 1))
+  [ "$(ask -c "$connecting")" = t ] || attempts=$((attempts + 1))
   sleep 1
 done
 

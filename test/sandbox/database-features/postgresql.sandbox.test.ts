@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { PostgresqlServer } from '../../worlds/databases/postgresql-server.ts';
 import { readFixture } from '../../worlds/databases/server.ts';
@@ -63,6 +67,28 @@ describe.each(['postgresql-oldest', 'postgresql-newest'] as const)('%s', (part) 
       outcome: 'proved',
       detail: expect.stringContaining('standby'),
     });
+  });
+
+  it.runIf(isNewest)('waits for a standby whose first connection attempt hangs', { timeout: 240_000 }, async () => {
+    const standby = new PostgresqlServer();
+    onTestFinished(() => standby.remove());
+    await standby.create(part, ['pg_basebackup', '-h', server.directory, '-RN', '-c', 'fast']);
+    const path = join(server.directory, `.s.PGSQL.${await server.sql('postgres', 'show port')}`);
+    let connections = 0;
+    const service = createServer((client) => {
+      connections += 1;
+      if (connections === 1) client.on('error', () => {}).setTimeout(35_000, () => client.destroy());
+      else pipeline(client, connect(path), client, () => {});
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void service.close());
+    await once(service, 'listening');
+    const user = await server.sql('postgres', 'select current_user');
+    const primary = `host=127.0.0.1 port=${service.address().port} user=${user} sslmode=disable connect_timeout=2`;
+    await standby.sql('postgres', `alter system set primary_conninfo = '${primary}'`);
+    await standby.restart();
+
+    expect((await standby.check()).inRecovery()).toMatchObject({ outcome: 'proved' });
+    expect(connections).toBe(2);
   });
 
   it('fails if rows are lost', async () => {
