@@ -11,7 +11,7 @@ import { killServer, stopServer } from '../postgres/postgres-server.ts';
 import { Acceptance } from '../postgres/wire.ts';
 import type { ServerKind, StartedServer } from '../servers/server-kind.ts';
 import { publishExecTarget, publishPorts } from './exec-target.ts';
-import { containerEnvironment } from './pod-environment.ts';
+import { containerEnvironment, readPasswordFiles } from './pod-environment.ts';
 import type { ContainerPhase } from './pod-status.ts';
 import { currentWriter, recordedWriter } from './volume-writer.ts';
 
@@ -119,7 +119,8 @@ export class DatabaseContainer {
     const containers = pod.spec?.containers ?? [];
     const container =
       containers.find((entry) => entry.volumeMounts?.some((mount) => mount.name === volumeName)) ?? containers[0];
-    const environment = container === undefined ? {} : await containerEnvironment(api, pod, container);
+    const own = container === undefined ? {} : await containerEnvironment(api, pod, container);
+    const environment = { ...(container && (await readPasswordFiles(api, pod, container, own))), ...own };
     const primary = pod.metadata?.annotations?.[primaryAnnotation];
     const started = await kind.start({ directory, cluster, environment, primary, pod: { namespace, name, uid } });
     const { PATH = '/usr/bin:/bin', ...variables } = { ...environment, ...started.environment };

@@ -1,4 +1,5 @@
 /** The variables of a database pod: its container's own, and where its PostgreSQL listens. */
+import { posix } from 'node:path';
 import type { V1ConfigMap, V1Container, V1EnvFromSource, V1EnvVar, V1Pod, V1Secret } from '@kubernetes/client-node';
 import type { KubernetesApi } from '../kubernetes/kubernetes-api.ts';
 import { resources } from '../kubernetes/resource.ts';
@@ -18,6 +19,34 @@ export async function containerEnvironment(
     if (value !== undefined) resolved[variable.name] = value;
   }
   return resolved;
+}
+
+/** The passwords that the sandbox's servers set. */
+const passwordVariables = [
+  ...['POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD', 'REDIS_PASSWORD', 'MONGO_INITDB_ROOT_PASSWORD'],
+  ...['MYSQL_ROOT_PASSWORD', 'MYSQL_PASSWORD', 'MARIADB_ROOT_PASSWORD', 'MARIADB_PASSWORD'],
+];
+
+/** The official and Bitnami images read `NAME` from the file that `NAME_FILE` names. No Secret is mounted here, so this reads its key. */
+export async function readPasswordFiles(
+  api: KubernetesApi,
+  pod: V1Pod,
+  { volumeMounts = [] }: V1Container,
+  environment: Readonly<Record<string, string>>,
+): Promise<Record<string, string>> {
+  const passwords: Record<string, string> = {};
+  for (const name of passwordVariables) {
+    const file = environment[`${name}_FILE`];
+    if (file === undefined) continue;
+    const mount = volumeMounts.find(({ mountPath }) => posix.relative(mountPath, posix.dirname(file)) === '');
+    const secret = pod.spec?.volumes?.find((volume) => volume.name === mount?.name)?.secret;
+    if (secret?.secretName === undefined) continue;
+    const path = posix.basename(file);
+    const key = secret.items?.find((item) => item.path === path)?.key ?? path;
+    const value = await resolve(api, pod, { name, valueFrom: { secretKeyRef: { name: secret.secretName, key } } });
+    if (value !== undefined) passwords[name] = value;
+  }
+  return passwords;
 }
 
 async function listImported(
