@@ -18,6 +18,8 @@ export interface Production {
   readonly pods: readonly Pod[];
   /** By the name of each PVC; null while it is unbound. */
   readonly volumes: ReadonlyMap<string, PersistentVolume | null>;
+  /** PVCs that have never had a volume. */
+  readonly neverBound?: readonly string[];
   /** The inventory's checks of this namespace. */
   readonly checks: readonly ConsistencyCheck[];
 }
@@ -37,11 +39,16 @@ export async function readProduction(
     const { volumeName: name } = spec;
     volumes.set(metadata.name, name ? await port.read<PersistentVolume>(kinds.volume, { name }, signal) : null);
   }
-  return { pods, volumes, checks: checks.filter((check) => check.namespace === namespace) };
+  const neverBound = pvcs.filter(({ spec }) => !spec.volumeName).map(({ metadata }) => metadata.name);
+  return { pods, volumes, neverBound, checks: checks.filter((check) => check.namespace === namespace) };
 }
 
-/** Each PVC belongs to one subject: that of its database if it has one. A PVC without a pod is a subject of its own. Pure. */
-export function listSubjects({ pods, volumes, checks }: Production, onlyPvc: string | null): TestSubjects {
+/**
+ * Each PVC belongs to one subject: that of its database if it has one. A PVC without a pod is a subject of its own, unless it still
+ * waits for its first pod and so has no data. Pure.
+ */
+export function listSubjects(production: Production, onlyPvc: string | null): TestSubjects {
+  const { pods, volumes, neverBound = [], checks } = production;
   const running = pods
     .filter((pod) => !hasPodFinished(pod))
     .map((pod) => ({ pod, database: findDatabase(pod, checks) }))
@@ -49,7 +56,9 @@ export function listSubjects({ pods, volumes, checks }: Production, onlyPvc: str
   const open = new Set(volumes.keys());
   const groups = [
     ...running.map((one) => ({ ...one, pvcs: listPvcNames(one.pod).filter((name) => open.delete(name)) })),
-    ...[...open].map((name) => ({ pod: null, database: null, pvcs: [name] })),
+    ...[...open]
+      .filter((name) => name === onlyPvc || !neverBound.includes(name))
+      .map((name) => ({ pod: null, database: null, pvcs: [name] })),
   ].filter(({ pvcs }) => (onlyPvc === null ? pvcs.length > 0 : pvcs.includes(onlyPvc)));
 
   const subjects: TestSubject[] = [];
