@@ -1,14 +1,17 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { tarArchives } from '../../../../../activities/restore/archive/client.ts';
 import { BackupContentCache, readTarball } from '../../../../../activities/restore/archive/read-tarball.ts';
 import { formatMember, type Member, tarballOf, tarEnd, tarOf } from '../../../../worlds/restores/tarball.ts';
 
-const directory = tmpdir();
+/** In a shared directory, the spool of another test process has a name for a moment. */
+const directory = mkdtempSync(join(tmpdir(), 'rekindle-tarball-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const read = (packed: Buffer, largest?: { unpackedBytes: number; objects: number }) =>
   readTarball(
@@ -150,7 +153,7 @@ describe('what is kept of tarballs', () => {
   it('has no name on disk, and no text that anybody could read', async () => {
     const text = 'a text that is nowhere else';
     const { objects } = await read(tarballOf([secret('a', { note: text })]));
-    expect(readdirSync(directory).filter((name) => name.startsWith('rekindle-spool'))).toEqual([]);
+    expect(readdirSync(directory)).toEqual([]);
     const open = readdirSync('/proc/self/fd').flatMap((descriptor) => {
       const path = `/proc/self/fd/${descriptor}`;
       return statSync(path, { throwIfNoEntry: false })?.isFile() ? [readFileSync(path)] : [];
