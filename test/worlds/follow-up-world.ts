@@ -38,6 +38,8 @@ export class FollowUpWorld {
   readonly downloads: string[] = [];
   readonly reports: FindingsReport[] = [];
   readonly snapshots = new Map<string, string>();
+  /** The IDs of the snapshots in the archive tier. */
+  readonly archived = new Set<string>();
   readonly copied: string[] = [];
   /** The error code with which an activity fails, by its name or by `name backup`. */
   readonly failing = new Map<string, string>();
@@ -151,6 +153,7 @@ export class FollowUpWorld {
           snapshotId,
           sizeGiB: 10,
           state: this.snapshots.get(snapshotId),
+          storageTier: this.archived.has(snapshotId) ? 'archive' : 'standard',
         })),
       }),
       readBucketProtection: () => ({ objectLock: this.hasObjectLock, retentionDays: 7 }),

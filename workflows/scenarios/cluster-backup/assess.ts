@@ -67,11 +67,17 @@ async function assessKasten(
   return { policy, runs: await Promise.all(runs) };
 }
 
-/** The EBS snapshots of these volumes that EC2 reports as completed or pending. */
-export async function readSnapshotStates(region: string, volumes: readonly SavedVolume[]): Promise<SettledSnapshots> {
+interface SnapshotStates extends SettledSnapshots {
+  /** EC2 also reports these as completed. */
+  readonly archived: readonly string[];
+}
+
+/** The EBS snapshots of these volumes that EC2 reports as completed, pending or archived. */
+export async function readSnapshotStates(region: string, volumes: readonly SavedVolume[]): Promise<SnapshotStates> {
   const snapshotHandles = snapshotsOf(volumes);
-  if (snapshotHandles.length === 0) return { completed: [], pending: [] };
+  if (snapshotHandles.length === 0) return { completed: [], pending: [], archived: [] };
   const { candidates } = await findSnapshots({ region, snapshotHandles });
   const listIds = (wanted: string) => candidates.filter(({ state }) => state === wanted).map((one) => one.snapshotId);
-  return { completed: listIds('completed'), pending: listIds('pending') };
+  const archived = candidates.filter(({ storageTier }) => storageTier === 'archive').map((one) => one.snapshotId);
+  return { completed: listIds('completed'), pending: listIds('pending'), archived };
 }

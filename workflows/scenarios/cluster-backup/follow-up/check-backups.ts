@@ -23,7 +23,7 @@ const damageCodes: readonly Code[] = ['velero-file-missing', 'velero-file-damage
 /** Per backup, so that a plan fits into a Temporal payload. */
 const maxEvidence = 10;
 
-type Content = BackupStepState | { readonly damage: string };
+type Content = (BackupStepState & { readonly archived: readonly string[] }) | { readonly damage: string };
 
 export class BackupChecker {
   readonly #place: VeleroTarget;
@@ -56,6 +56,13 @@ export class BackupChecker {
     return 'damage' in content ? new Map() : savedClaims(content);
   }
 
+  /** The usable copies that can be restored now. An archived snapshot takes up to 72 hours. */
+  async listTestable(backup: string): Promise<ReadonlyMap<string, SavedVolume>> {
+    const content = await this.#read(backup);
+    if ('damage' in content) return new Map();
+    return new Map([...savedClaims(content)].filter(([, { handle }]) => !content.archived.includes(handle ?? '')));
+  }
+
   /** Null while its snapshots are uploading. */
   async check(backup: PolicyBackup, now: number): Promise<CheckedBackup | null> {
     const { name, uid } = backup;
@@ -81,8 +88,8 @@ export class BackupChecker {
   async #download(name: string): Promise<Content> {
     try {
       const outcome = await readBackupOutcome({ ...this.#place, ...this.#identity, name });
-      const { completed, pending } = await readSnapshotStates(this.#region, outcome.volumes);
-      return { attempt: 1, outcome, completedSnapshots: completed, pendingSnapshots: pending, gone: [] };
+      const { completed, pending, archived } = await readSnapshotStates(this.#region, outcome.volumes);
+      return { attempt: 1, outcome, completedSnapshots: completed, pendingSnapshots: pending, archived, gone: [] };
     } catch (error) {
       const { code, message } = failureFacts(error);
       if (!damageCodes.includes(code)) throw error;

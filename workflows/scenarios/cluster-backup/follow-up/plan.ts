@@ -147,12 +147,13 @@ async function planTest(facts: TestFacts) {
   const waiting = state.retests.filter((claim) => own.has(claim) && !hasJustPassed(claim));
   if (latest === undefined || (!isNew && waiting.length === 0))
     return { test: null, failedTests, retests: [] } satisfies Planned;
-  const saved = await checker.listUsable(latest.name);
+  // Readiness reports a missing or archived copy. A test of it would add a finding that outlasts the repair.
+  const saved = await checker.listTestable(latest.name);
   const usable = [...own].filter((claim) => saved.has(claim));
   const candidates = usable.filter((claim) => !failedTests.some((test) => test.claim === claim));
   const [claim, ...retests] = isNew
     ? [...(await listSamples(facts, candidates, saved, tests)), ...listRetests(failedTests, usable, now)]
-    : waiting;
+    : waiting.filter((one) => saved.has(one));
   const test = claim === undefined ? null : { claim, backup: latest.name, saved: saved.get(claim) };
   return { test, failedTests, retests } satisfies Planned;
 }

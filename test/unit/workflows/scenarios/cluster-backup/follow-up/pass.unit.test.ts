@@ -24,6 +24,12 @@ async function listCauses(world: FollowUpWorld): Promise<string[]> {
   return world.reports.at(-1).findings.map(({ cause, urgent }) => `${cause}${urgent ? '!' : ''}`);
 }
 
+/** The PVCs that the next three passes test. */
+async function listTested(world: FollowUpWorld): Promise<string[]> {
+  const passes = [await world.pass(), await world.pass(), await world.pass()];
+  return passes.flatMap(({ evidence }) => evidence.flatMap(({ target }) => /test of PVC (.*)/.exec(target)?.[1] ?? []));
+}
+
 describe('each backup', () => {
   it('is checked and copied once, and a pass without a new one downloads and changes nothing', async () => {
     const world = new FollowUpWorld({ copies, require: ['object-lock'] });
@@ -141,6 +147,17 @@ describe('keepLastGood', () => {
     await world.pass();
     wait(7);
     expect(await world.collectGarbage()).toEqual(['repaired']);
+  });
+
+  it('keeps a last copy that is archived', async () => {
+    const world = new FollowUpWorld();
+    world.takeBackup('archived');
+    world.archived.add('snap-00000000');
+    wait(1);
+    world.takeBackup('incomplete', { snapshots: { 'shop/data': null } });
+    await world.pass();
+    wait(48);
+    expect(await world.collectGarbage()).toEqual(['archived', 'incomplete']);
   });
 
   it('keeps an earlier backup that cannot be read', async () => {
@@ -264,17 +281,29 @@ describe('findings', () => {
 
   it('a budget tests as many critical PVCs as fit, and the others on the next day', async () => {
     const world = new FollowUpWorld({ restoreTest: { gibPerDay: 25 } }, ['shop/a', 'shop/b', 'shop/c', 'other/d']);
-    const listTested = async () => {
-      const passes = [await world.pass(), await world.pass(), await world.pass()];
-      return passes.flatMap(({ evidence }) =>
-        evidence.flatMap(({ target }) => /test of PVC (.*)/.exec(target)?.[1] ?? []),
-      );
-    };
     world.takeBackup('first');
-    expect(await listTested()).toEqual(['shop/a', 'shop/b']);
+    expect(await listTested(world)).toEqual(['shop/a', 'shop/b']);
     wait(24);
     world.takeBackup('second');
-    expect((await listTested())[0]).toBe('shop/c');
+    expect((await listTested(world))[0]).toBe('shop/c');
+  });
+
+  it.each([true, { gibPerDay: 25 }])('restoreTest %j skips an archived snapshot', async (restoreTest) => {
+    const world = new FollowUpWorld({ restoreTest });
+    world.takeBackup('old');
+    world.archived.add('snap-00000000');
+    expect(await listTested(world)).toEqual(['shop/logs']);
+  });
+
+  it.each([
+    ['archived', (world) => world.archived.add('snap-00000001')],
+    ['deleted', (world) => world.snapshots.delete('snap-00000001')],
+  ])('a PVC is not tested if its snapshot is %s before its turn', async (_, change) => {
+    const world = new FollowUpWorld({ restoreTest: { gibPerDay: 30 } }, ['shop/a', 'shop/b', 'shop/c']);
+    world.takeBackup('first');
+    await world.pass();
+    change(world);
+    expect(await listTested(world)).toEqual(['shop/c']);
   });
 
   it('a pass that cannot run leaves the others open, and the next one resolves it', async () => {
