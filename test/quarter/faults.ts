@@ -6,7 +6,7 @@ import { isIn, type Place, type Snapshot } from './aws/cloud.ts';
 import { day, hour, minute } from './clock.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { locationRef, namespace } from './cluster/velero.ts';
-import type { Application, Fault, Layer } from './oracle/model.ts';
+import type { Application, BackupAttempt, Fault, Layer } from './oracle/model.ts';
 import type { Random } from './random.ts';
 
 export interface FaultContext {
@@ -46,16 +46,27 @@ function listPolicyBackups({ velero }: Cluster, application: Application) {
 /** A backup that Velero has deleted shows nothing any more. */
 const exists = ({ api }: Cluster, name: string) => api.has(veleroKinds.backup, { namespace, name });
 
+/** What a backup must have done with the application to show a fault. */
+type Condition = (backup: BackupAttempt, application: Application) => boolean;
+
+const always: Condition = () => true;
+const requestedSnapshot: Condition = ({ requestedPvs }, { pvcs }) =>
+  pvcs.some(({ pvName }) => requestedPvs.includes(pvName));
+
 /** Evident once the application's newest backup that is `afterMs` old began under the fault, and ended in `phase`. */
-function showsInNextBackup(cluster: Cluster, afterMs: number, phase: string | undefined, needsEbs = true) {
+function showsInNextBackup(
+  cluster: Cluster,
+  afterMs: number,
+  phase: string | undefined,
+  condition = requestedSnapshot,
+) {
   const startedAt = Date.now();
   return (application: Application) => {
     const backup = listPolicyBackups(cluster, application).findLast(
       ({ createdAt }) => createdAt < Date.now() - afterMs,
     );
-    const hadEbs = application.pvcs.some(({ keyArn, createdAt }) => keyArn && createdAt < backup?.createdAt);
     const hasShown = backup?.createdAt > startedAt && backup.phase === phase;
-    return hasShown && exists(cluster, backup.name) && (hadEbs || !needsEbs);
+    return hasShown && exists(cluster, backup.name) && condition(backup, application);
   };
 }
 
@@ -69,9 +80,8 @@ function startJob(cluster: Cluster, destroy: (before: number) => void, needsEbs:
     const backup = listPolicyBackups(cluster, application).findLast(
       (one) => !needsEbs || !one.snapshotIds.some(isUploading),
     );
-    const hadEbs = application.pvcs.some(({ keyArn, createdAt }) => keyArn && createdAt < backup?.createdAt);
     const isOld = backup?.phase === 'Completed' && backup.finishedAt < Date.now() - 2 * hour;
-    return isOld && exists(cluster, backup.name) && (hadEbs || !needsEbs);
+    return isOld && exists(cluster, backup.name) && (!needsEbs || requestedSnapshot(backup, application));
   };
   return { isEvident, repair: () => clearInterval(timer) };
 }
@@ -201,7 +211,7 @@ export const faultKinds: readonly FaultKind[] = [
       return {
         description: 'the ConfigMaps with the volume policies are deleted',
         cause: /rekindle-volumes-.*(not found|does not exist)/,
-        isEvident: showsInNextBackup(cluster, hour, 'FailedValidation'),
+        isEvident: showsInNextBackup(cluster, hour, 'FailedValidation', always),
         repair: applySchedules,
       };
     },
@@ -226,7 +236,7 @@ export const faultKinds: readonly FaultKind[] = [
       return {
         description: 'backups hang in InProgress until Velero is restarted',
         cause: /InProgress|stuck|not finished/,
-        isEvident: showsInNextBackup(cluster, 5 * hour, undefined),
+        isEvident: showsInNextBackup(cluster, 5 * hour, undefined, always),
         repair() {
           velero.hangs = false;
           velero.setRunning(true);
@@ -338,8 +348,10 @@ export const faultKinds: readonly FaultKind[] = [
     inject({ cluster, random }) {
       const { policies } = cluster.profile;
       const victim = random.pick(listCritical(cluster).filter((one) => hasEbs(one) && !(one.name in policies)));
-      const { name, writer } = random.pick(victim.pvcs.filter(({ keyArn }) => keyArn !== undefined));
-      const isInNextBackup = showsInNextBackup(cluster, 6 * hour, 'Completed');
+      const { name, pvName, writer } = random.pick(victim.pvcs.filter(({ keyArn }) => keyArn !== undefined));
+      const isInNextBackup = showsInNextBackup(cluster, 6 * hour, 'Completed', ({ requestedPvs }) =>
+        requestedPvs.includes(pvName),
+      );
       return {
         description: `the database on PVC ${victim.name}/${name} keeps its files outside the volume`,
         cause: /holds no database/,
@@ -399,7 +411,7 @@ export const faultKinds: readonly FaultKind[] = [
         description: `${victim.name} gets PVC ${pvc.name} on EFS, which Velero skips`,
         cause: /efs\.csi\.aws\.com|EFS/,
         affects: (application) => application === victim,
-        isEvident: showsInNextBackup(cluster, hour, 'Completed', false),
+        isEvident: showsInNextBackup(cluster, hour, 'Completed', always),
         repair: () => cluster.removeDatabase(victim, pvc),
       };
     },
@@ -421,7 +433,7 @@ export const faultKinds: readonly FaultKind[] = [
         description: `PVC ${victim.name}/${name} and its PV get Velero's exclusion label`,
         cause: /exclude-from-backup/,
         affects: (application) => application === victim,
-        isEvident: showsInNextBackup(cluster, hour, 'Completed'),
+        isEvident: showsInNextBackup(cluster, hour, 'Completed', always),
         repair: () => setLabel(null),
       };
     },

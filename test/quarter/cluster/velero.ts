@@ -86,7 +86,14 @@ export class Velero {
     const { annotations } = metadata;
     this.#cluster.api.add(veleroKinds.backup, { metadata: { ...ref, labels, annotations }, spec: template });
     const applications = this.#cluster.applications.filter((one) => includesNamespace(template, one.name));
-    const attempt = { name, schedule: metadata.name, applications, createdAt: Date.now(), snapshotIds: [] };
+    const attempt = {
+      name,
+      schedule: metadata.name,
+      applications,
+      createdAt: Date.now(),
+      snapshotIds: [],
+      requestedPvs: [],
+    };
     this.attempts.push(attempt);
     this.#queue.push(attempt);
   }
@@ -129,6 +136,7 @@ export class Velero {
     api.edit(veleroKinds.backup, ref, { status: { phase: 'InProgress', startTimestamp: timestamp() } });
     const content = await collectBackup(this.#cluster, await api.read(veleroKinds.backup, ref));
     attempt.snapshotIds.push(...content.snapshots.flatMap(({ status }) => status.providerSnapshotID ?? []));
+    attempt.requestedPvs.push(...content.snapshots.map(({ spec }) => spec.persistentVolumeName));
     await sleep(this.backupMs);
     while (this.#current === attempt && (this.hangs || !this.isRunning)) await sleep(10 * minute);
     if (this.#current !== attempt) return;

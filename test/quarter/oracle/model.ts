@@ -26,6 +26,8 @@ export interface BackupAttempt {
   readonly applications: readonly Application[];
   readonly createdAt: number;
   readonly snapshotIds: string[];
+  /** The PVs whose snapshot Velero has requested, even if that failed. */
+  readonly requestedPvs: string[];
   readonly finishedAt?: number;
   readonly phase?: string;
 }
