@@ -17,7 +17,7 @@ export interface FaultContext {
 }
 
 export interface Injection
-  extends Pick<Fault, 'description' | 'cause' | 'hidesCluster'>,
+  extends Pick<Fault, 'description' | 'cause' | 'needsTest' | 'hidesCluster'>,
     Partial<Pick<Fault, 'affects' | 'isEvident'>> {
   repair(): unknown;
 }
@@ -343,7 +343,6 @@ export const faultKinds: readonly FaultKind[] = [
     name: 'backups-cannot-start',
     layer: 'backup',
     resource: 'data',
-    // Only a restore test can show it.
     canOccur: ({ profile }) => profile.policies.default.restoreTest !== undefined,
     inject({ cluster, random }) {
       const { policies } = cluster.profile;
@@ -355,6 +354,7 @@ export const faultKinds: readonly FaultKind[] = [
       return {
         description: `the database on PVC ${victim.name}/${name} keeps its files outside the volume`,
         cause: /holds no database/,
+        needsTest: true,
         affects: (application) => application === victim,
         isEvident: (application) => victim.pvcs.some((pvc) => pvc.name === name) && isInNextBackup(application),
         repair: changeNewSnapshots(
@@ -367,7 +367,7 @@ export const faultKinds: readonly FaultKind[] = [
   },
   {
     name: 'files-deleted',
-    layer: 'backup',
+    layer: 'files',
     resource: 'files',
     inject: ({ cluster }) => ({
       description: "a lifecycle rule deletes the backups' archives",
@@ -378,7 +378,7 @@ export const faultKinds: readonly FaultKind[] = [
   },
   {
     name: 'files-damaged',
-    layer: 'backup',
+    layer: 'files',
     resource: 'files',
     inject({ cluster }) {
       const { objects } = cluster.velero.bucket;

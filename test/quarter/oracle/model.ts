@@ -33,7 +33,17 @@ export interface BackupAttempt {
 }
 
 /** Where a fault is. The oracle knows which layers conceal which. */
-export type Layer = 'rekindle' | 'access' | 'velero' | 'location' | 'schedule' | 'key' | 'pvc' | 'backup' | 'copy';
+export type Layer =
+  | 'rekindle'
+  | 'access'
+  | 'velero'
+  | 'location'
+  | 'schedule'
+  | 'key'
+  | 'pvc'
+  | 'backup'
+  | 'files'
+  | 'copy';
 
 export interface Fault {
   readonly description: string;
@@ -44,6 +54,8 @@ export interface Fault {
   affects(application: Application): boolean;
   /** Whether Kubernetes or AWS shows by now that it harms the application. */
   isEvident(application: Application): boolean;
+  /** Whether only a restore test can show it. */
+  readonly needsTest?: boolean;
   /** Whether the worker cannot even list the namespaces. */
   readonly hidesCluster?: true;
   readonly startedAt: number;

@@ -28,9 +28,10 @@ const concealedBy: Readonly<Record<Layer, readonly Layer[]>> = {
   schedule: ['access'],
   key: ['access'],
   location: ['access', 'velero', 'schedule'],
-  pvc: ['access', 'velero', 'location'],
-  backup: ['access', 'velero', 'location', 'backup'],
-  copy: ['access', 'velero', 'location', 'schedule', 'key', 'backup', 'copy'],
+  pvc: ['access', 'velero', 'location', 'files'],
+  backup: ['access', 'velero', 'location', 'backup', 'files'],
+  files: ['access', 'velero', 'location', 'backup', 'files'],
+  copy: ['access', 'velero', 'location', 'schedule', 'key', 'backup', 'files', 'copy'],
 };
 
 /** The truth about one application when a check starts. */
@@ -38,6 +39,8 @@ interface Truth {
   readonly application: Application;
   /** Null if it can be restored within its RPO. */
   readonly loss: RestoreResult | null;
+  /** Whether only a restore test can show that loss. */
+  readonly needsTest?: boolean;
   readonly offsiteLoss: RestoreResult | null;
   /** The first good backup after a repair may still be on its way off-site. */
   readonly awaitsCopy: boolean;
@@ -84,11 +87,14 @@ export function observe(cluster: ObservedCluster, faults: readonly Fault[], prev
 function findLosses({ cloud, place, velero, profile: { copy } }: ObservedCluster, application: Application) {
   if (application.rpoHours === null) return { loss: null, offsiteLoss: null };
   const earliest = Date.now() - application.rpoHours * hour;
-  const local = restore(cloud, place, [cloud.buckets.get(velero.bucketName)], application);
+  const buckets = [cloud.buckets.get(velero.bucketName)];
+  const local = restore(cloud, place, buckets, application);
+  const isLost = local.losesFrom < earliest;
   const offsiteBuckets = [...cloud.buckets.values()].filter((bucket) => copy && isIn(bucket, copy));
   const offsite = copy && restore(cloud, copy, offsiteBuckets, application);
   return {
-    loss: local.losesFrom < earliest ? local : null,
+    loss: isLost ? local : null,
+    needsTest: isLost && restore(cloud, place, buckets, application, () => true).losesFrom >= earliest,
     offsiteLoss: offsite && offsite.losesFrom < earliest - copyDeadlineMs ? offsite : null,
   };
 }
@@ -151,7 +157,7 @@ function judgeApplication(
   tickets: Message[],
   pages: Message[],
 ): Violation[] {
-  const { application, loss, offsiteLoss, evident, isHealthy } = truth;
+  const { application, loss, needsTest, offsiteLoss, evident, isHealthy } = truth;
   const { name, rpoHours } = application;
   const naming = (messages: Message[]) => messages.filter((message) => namesApplication(message, name));
   const open = naming(tickets);
@@ -162,12 +168,14 @@ function judgeApplication(
   if (isHealthy)
     for (const { title } of [...open, ...naming(pages)]) add('false-alarm', `is healthy, but this is open: ${title}`);
   if (rpoHours === null) return violations;
+  const isUntested = open.some(({ text }) => /restore test of PVC \S+ could not run/.test(text));
   if (loss !== null && open.length === 0) add('silent', `is named by no open notification, but ${describe(loss)}`);
-  else if (loss !== null && naming(pages).length === 0) add('no-page', `has paged no one, but ${describe(loss)}`);
+  else if (loss !== null && naming(pages).length === 0 && !(needsTest && isUntested))
+    add('no-page', `has paged no one, but ${describe(loss)}`);
   if (offsiteLoss !== null && !truth.awaitsCopy && open.length === 0)
     add('stale-copy', `is named by no open notification, but off-site ${describe(offsiteLoss)}`);
   const isTold = ({ cause }: Fault) => open.some(({ text }) => cause.test(text));
-  for (const fault of evident) {
+  for (const fault of evident.filter((one) => !(one.needsTest && isUntested))) {
     const concealing = [...active, ...lingering.filter(isTold)].filter(
       (other) => other !== fault && other.affects(application) && concealedBy[fault.layer].includes(other.layer),
     );

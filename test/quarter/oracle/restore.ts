@@ -19,6 +19,7 @@ export function restore(
   place: Place,
   buckets: readonly Bucket[],
   application: Application,
+  canStart = (data: Data) => !data.cannotStart,
 ): RestoreResult {
   const snapshots = [...cloud.snapshots.values()].filter((one) => isIn(one, place));
   const volumes = snapshots.flatMap((one) => createVolume(cloud, one, snapshots) ?? []);
@@ -29,7 +30,7 @@ export function restore(
       weakest: `PVC ${name}`,
       losesFrom: Math.max(
         createdAt,
-        ...volumes.filter((data) => data.writer === writer && !data.cannotStart).map((data) => data.writtenUntil),
+        ...volumes.filter((data) => data.writer === writer && canStart(data)).map((data) => data.writtenUntil),
       ),
     })),
   ];
