@@ -18,6 +18,7 @@ import { BackupChecker, describeUnread } from './check-backups.ts';
 import type { FollowUpInput } from './contract.ts';
 import {
   decideKeep,
+  findDueTest,
   isCopyDue,
   listDueRequirements,
   listExpectedClaims,
@@ -145,15 +146,17 @@ async function planTest(facts: TestFacts) {
   const hasJustPassed = (claim: string): boolean =>
     tests.some((one) => one.claim === claim && one.outcome === 'proved' && now - Date.parse(one.at) < restMs);
   const waiting = state.retests.filter((claim) => own.has(claim) && !hasJustPassed(claim));
-  if (latest === undefined || (!isNew && waiting.length === 0))
-    return { test: null, failedTests, retests: [] } satisfies Planned;
+  if (latest === undefined || (!isNew && findDueTest(waiting, failedTests, now) === undefined))
+    return { test: null, failedTests, retests: waiting } satisfies Planned;
   // Readiness reports a missing or archived copy. A test of it would add a finding that outlasts the repair.
   const saved = await checker.listTestable(latest.name);
   const usable = [...own].filter((claim) => saved.has(claim));
   const candidates = usable.filter((claim) => !failedTests.some((test) => test.claim === claim));
-  const [claim, ...retests] = isNew
-    ? [...(await listSamples(facts, candidates, saved, tests)), ...listRetests(failedTests, usable, now)]
+  const queue = isNew
+    ? [...(await listSamples(facts, candidates, saved, tests)), ...listRetests(failedTests, usable, latest.name)]
     : waiting.filter((one) => saved.has(one));
+  const claim = findDueTest(queue, failedTests, now);
+  const retests = queue.filter((one) => one !== claim);
   const test = claim === undefined ? null : { claim, backup: latest.name, saved: saved.get(claim) };
   return { test, failedTests, retests } satisfies Planned;
 }

@@ -279,6 +279,20 @@ describe('findings', () => {
     ]);
   });
 
+  it('a backup that follows a failed restore test at once is tested 4 h after it, and only once', async () => {
+    const world = new FollowUpWorld({ restoreTest: true }, ['shop/data']);
+    world.takeBackup('first');
+    expect(await listTested(world)).toEqual(['shop/data']);
+    wait(1);
+    world.takeBackup('repaired');
+    expect(await listTested(world)).toEqual([]);
+    expect(world.downloads).toEqual(['first', 'repaired']);
+    wait(3);
+    expect(await listTested(world)).toEqual(['shop/data']);
+    wait(5);
+    expect(await listTested(world)).toEqual([]);
+  });
+
   it('a budget tests as many critical PVCs as fit, and the others on the next day', async () => {
     const world = new FollowUpWorld({ restoreTest: { gibPerDay: 25 } }, ['shop/a', 'shop/b', 'shop/c', 'other/d']);
     world.takeBackup('first');
