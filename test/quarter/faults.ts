@@ -348,9 +348,11 @@ export const faultKinds: readonly FaultKind[] = [
       const { policies } = cluster.profile;
       const victim = random.pick(listCritical(cluster).filter((one) => hasEbs(one) && !(one.name in policies)));
       const { name, pvName, writer } = random.pick(victim.pvcs.filter(({ keyArn }) => keyArn !== undefined));
-      const isInNextBackup = showsInNextBackup(cluster, 6 * hour, 'Completed', ({ requestedPvs }) =>
-        requestedPvs.includes(pvName),
-      );
+      // A PVC that has passed is not tested again for 20 h, so an earlier backup may get no test.
+      const testedFrom = Date.now() + 21 * hour;
+      const isTested: Condition = ({ createdAt, requestedPvs }) =>
+        createdAt > testedFrom && requestedPvs.includes(pvName);
+      const isInNextBackup = showsInNextBackup(cluster, 6 * hour, 'Completed', isTested);
       return {
         description: `the database on PVC ${victim.name}/${name} keeps its files outside the volume`,
         cause: /holds no database/,
