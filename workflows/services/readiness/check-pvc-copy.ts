@@ -96,8 +96,8 @@ function explainNotSaved(
   const excluded = checkExclusion(claim, scope);
   if (excluded !== null) return { ...excluded, detail: `${detail}: ${excluded.detail}` };
   const since = getDataStart(claim);
-  if (awaitsFirstBackup(since, scope, now) && (record === undefined || record.volume !== claim.volume?.name))
-    return awaitingFirstBackup;
+  const wasAttempted = record !== undefined && record.volume === claim.volume?.name && !source?.withoutVolumes;
+  if (!wasAttempted && awaitsFirstBackup(since, scope, now)) return awaitingFirstBackup;
   if (source !== undefined && saved !== undefined && saved.method !== 'none') {
     const [known] = preview ? explainErrors(source.name, listErrors(preview, name), scope) : [];
     const summary = `Velero could not back up a volume (${saved.reason})`;

@@ -76,8 +76,9 @@ export interface Cadence {
 export function awaitsFirstBackup(since: string | null | undefined, cadence: Cadence, now: number): boolean {
   const { working, gapSeconds, lastFinished, inProgress } = cadence;
   if (!since || working.length === 0) return false;
+  const awaitsVolumes = lastFinished?.withoutVolumes && working.some(({ withoutVolumes }) => !withoutVolumes);
   // Velero lists the objects at the start. An earlier backup cannot have it, and a later one must.
-  if (lastFinished !== undefined && getBackupTime(lastFinished) > Date.parse(since)) return false;
+  if (lastFinished !== undefined && !awaitsVolumes && getBackupTime(lastFinished) > Date.parse(since)) return false;
   const allowed = (gapSeconds ?? 0) + (inProgress ? deadlines.backup : 0) + deadlines.start;
   return secondsSince(since, now) <= allowed;
 }

@@ -18,6 +18,8 @@ import type { BackupPreview, CheckedBackup, UnusableSnapshot } from './facts.ts'
 const idsAtOnce = 400;
 /** Reaches beyond the deadline with a backup every 5 minutes. */
 const snapshotsPerVolume = 100;
+/** Each earlier backup is a download. */
+const maxPredecessors = 4;
 
 export interface SnapshotStates {
   readonly completed: readonly string[];
@@ -72,15 +74,18 @@ function isUsable({ state, storageTier }: SnapshotFacts): boolean {
 }
 
 /**
- * By the ID of a pending snapshot: that of its volume in the previous backup, if it was deleted or archived. A check
- * that always runs just after the backup would otherwise never notice a job that removes snapshots.
+ * By the ID of a pending snapshot: the last one of its volume that is not pending, if it was deleted or archived. A
+ * check that always runs just after the backup would otherwise never notice a job that removes snapshots.
  */
 async function findRemovedPredecessors(
   region: string,
   backups: readonly BackupPreview[],
   pendingIds: ReadonlySet<string | null>,
-  { candidates, inspect }: BackupSource,
+  source: BackupSource,
+  limit = maxPredecessors,
 ): Promise<ReadonlyMap<string | null, UnusableSnapshot>> {
+  if (pendingIds.size === 0 || limit === 0) return new Map();
+  const { candidates, inspect } = source;
   const pending = new Map<string, string | null>();
   const older = new Map<string, readonly CheckedBackup[]>();
   for (const backup of backups) {
@@ -90,14 +95,19 @@ async function findRemovedPredecessors(
       older.set(namespace, all.slice(all.findIndex(({ name }) => name === backup.name) + 1));
     }
   }
-  const previous = listVolumes((await chooseBackups(older, inspect)).backups).filter((one) => pending.has(one.volume));
+  const { backups: previousBackups } = await chooseBackups(older, inspect);
+  const previous = listVolumes(previousBackups).filter((one) => pending.has(one.volume));
   const found = await getSnapshots(region, ebsSnapshots(previous.map(({ handle }) => handle)));
   const byId = new Map(found.map((one) => [one.snapshotId, one]));
+  const alsoPending = new Set(found.filter(({ state }) => state === 'pending').map((one) => one.snapshotId));
+  const removedBefore = await findRemovedPredecessors(region, previousBackups, alsoPending, source, limit - 1);
   const removed = new Map<string | null, UnusableSnapshot>();
   for (const { volume, handle } of previous) {
     if (!isEbsSnapshot(handle)) continue;
     const [snapshot, successor = null] = [byId.get(handle), pending.get(volume)];
-    if (snapshot === undefined) removed.set(successor, { snapshotId: handle, state: 'missing', startedAt: null });
+    const earlier = removedBefore.get(handle);
+    if (earlier !== undefined) removed.set(successor, earlier);
+    else if (snapshot === undefined) removed.set(successor, { snapshotId: handle, state: 'missing', startedAt: null });
     else if (snapshot.storageTier === 'archive') removed.set(successor, describe(snapshot));
   }
   return removed;

@@ -265,6 +265,16 @@ describe('names the deepest cause and its fix when', () => {
       /the earlier snap-/,
     ],
     [
+      'the snapshots that follow an archived one are all pending',
+      async () => {
+        await backUp(2, { snapshots: { web: { storageTier: 'archive' } } });
+        for (const age of [1, 0.5, 0.1]) await backUp(age, { snapshots: { web: { state: 'pending' } } });
+      },
+      ['urgent snapshot-archived web'],
+      'protected at-risk',
+      /the earlier snap-/,
+    ],
+    [
       'a key is pending deletion',
       () => world.keyStates.set(keyOf('web'), 'PendingDeletion'),
       [`urgent key-pending-deletion ${keyOf('web')} web`],
@@ -444,6 +454,17 @@ describe('reports nothing while', () => {
     expect((await check()).told).toEqual([]);
     wait(25);
     expect((await check()).findings.flatMap(({ applications }) => applications)).toContain('new');
+  });
+
+  it('a backup of objects only does not end the wait for the first backup of a PVC', async () => {
+    world = new ProtectedCluster(['shop']);
+    for (const name of ['shop', 'other']) world.addApplication(name, 2);
+    world.addSchedule(nightly, '17 2 * * *');
+    world.addSchedule('objects', '0 */6 * * *', { snapshotVolumes: false });
+    await world.takeBackup('objects', 1);
+    expect((await check()).told).toEqual([]);
+    await world.api.remove(backupKinds.schedule, inVelero(nightly));
+    expect((await check()).findings.flatMap(({ applications }) => applications)).toContain('shop');
   });
 
   it('Temporal takes the backups instead of a Velero Schedule', async () => {
