@@ -115,11 +115,6 @@ export function awaitsCopies({ copying, problems }: FollowUpState): boolean {
   return copying.length > 0 || problems.some(({ kind }) => kind === 'copy-failed');
 }
 
-/** The PVCs of a new backup that are tested again because the test of another backup did not pass. */
-export function listRetests(failed: readonly RestoreTest[], usable: readonly string[], backup: string): string[] {
-  return failed.filter((test) => usable.includes(test.claim) && test.backup !== backup).map(({ claim }) => claim);
-}
-
 /** The first of these PVCs that may be tested now. One whose test has just failed stays in the queue. */
 export function findDueTest(queue: readonly string[], failed: readonly RestoreTest[], now: number): string | undefined {
   return queue.find((one) => !failed.some(({ claim, at }) => claim === one && now - Date.parse(at) < retestMs));

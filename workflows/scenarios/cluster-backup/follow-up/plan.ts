@@ -23,7 +23,6 @@ import {
   listDueRequirements,
   listExpectedClaims,
   listKeepCandidates,
-  listRetests,
   listUnchecked,
   pruneState,
 } from './decide.ts';
@@ -150,11 +149,10 @@ async function planTest(facts: TestFacts) {
     return { test: null, failedTests, retests: waiting } satisfies Planned;
   // Readiness reports a missing or archived copy. A test of it would add a finding that outlasts the repair.
   const saved = await checker.listTestable(latest.name);
-  const usable = [...own].filter((claim) => saved.has(claim));
-  const candidates = usable.filter((claim) => !failedTests.some((test) => test.claim === claim));
-  const queue = isNew
-    ? [...(await listSamples(facts, candidates, saved, tests)), ...listRetests(failedTests, usable, latest.name)]
-    : waiting.filter((one) => saved.has(one));
+  const failed = failedTests.map(({ claim }) => claim);
+  const candidates = [...own].filter((claim) => saved.has(claim) && !failed.includes(claim));
+  const wanted = isNew ? [...(await listSamples(facts, candidates, saved, tests)), ...failed] : waiting;
+  const queue = wanted.filter((one) => saved.has(one));
   const claim = findDueTest(queue, failedTests, now);
   const retests = queue.filter((one) => one !== claim);
   const test = claim === undefined ? null : { claim, backup: latest.name, saved: saved.get(claim) };
