@@ -50,6 +50,9 @@ const exists = ({ api }: Cluster, name: string) => api.has(veleroKinds.backup, {
 type Condition = (backup: BackupAttempt, application: Application) => boolean;
 
 const always: Condition = () => true;
+/** Without EBS volumes, another Schedule's backups of objects may protect it. */
+const hadEbs: Condition = (backup, { pvcs }) =>
+  pvcs.some(({ keyArn, createdAt }) => keyArn && createdAt < backup.createdAt);
 const requestedSnapshot: Condition = ({ requestedPvs }, { pvcs }) =>
   pvcs.some(({ pvName }) => requestedPvs.includes(pvName));
 
@@ -211,7 +214,7 @@ export const faultKinds: readonly FaultKind[] = [
       return {
         description: 'the ConfigMaps with the volume policies are deleted',
         cause: /rekindle-volumes-.*(not found|does not exist)/,
-        isEvident: showsInNextBackup(cluster, hour, 'FailedValidation', always),
+        isEvident: showsInNextBackup(cluster, hour, 'FailedValidation', hadEbs),
         repair: applySchedules,
       };
     },
@@ -236,7 +239,7 @@ export const faultKinds: readonly FaultKind[] = [
       return {
         description: 'backups hang in InProgress until Velero is restarted',
         cause: /InProgress|stuck|not finished/,
-        isEvident: showsInNextBackup(cluster, 5 * hour, undefined, always),
+        isEvident: showsInNextBackup(cluster, 5 * hour, undefined, hadEbs),
         repair() {
           velero.hangs = false;
           velero.setRunning(true);
