@@ -71,6 +71,8 @@ export class Cloud {
   readonly denials = new Set<(action: string, caller: Place) => boolean>();
   /** Each can change a new snapshot or copy. */
   readonly snapshotHooks = new Set<(snapshot: Snapshot) => void>();
+  /** When a restore test last started each writer's data. */
+  readonly passedTests = new Map<string, number>();
   #lastId = 0;
 
   createId(prefix: string): string {

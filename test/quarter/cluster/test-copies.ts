@@ -24,6 +24,7 @@ export function simulateTestCopies(cloud: Cloud) {
       await sleep(minute);
       const data = copies.get(recoveryId)[index];
       if (typeof data === 'string') return { outcome: 'untested', detail: data };
+      if (!data.cannotStart) cloud.passedTests.set(data.writer, Date.now());
       return data.cannotStart
         ? { outcome: 'failed', detail: 'the snapshot holds no database: there is no file global/pg_control' }
         : { outcome: 'started', detail: 'PostgreSQL started' };

@@ -3,7 +3,7 @@
  * docs/testing.md lists the rules and their exemptions.
  */
 import { isIn } from '../aws/cloud.ts';
-import { formatTime, hour } from '../clock.ts';
+import { formatTime, hour, minute } from '../clock.ts';
 import type { Application, Fault, Layer, ObservedCluster } from './model.ts';
 import { type Message, namesApplication, type Receivers } from './receivers.ts';
 import { type RestoreResult, restore } from './restore.ts';
@@ -64,7 +64,7 @@ export interface Observation {
 /** Tries the restores. Call it when a check is due. */
 export function observe(cluster: ObservedCluster, faults: readonly Fault[], previous?: Observation): Observation {
   const active = faults.filter(({ repairedAt }) => repairedAt === undefined);
-  const unsettled = faults.filter((fault) => !hasSettled(cluster, fault, settleMs));
+  const unsettled = faults.filter((fault) => !hasSettled(cluster, fault, settleMs + getRetestMs(cluster, fault)));
   const catchingUp = faults.filter((fault) => !active.includes(fault) && !hasSettled(cluster, fault, copyDeadlineMs));
   const isHidden = active.some(({ layer, hidesCluster }) => layer === 'rekindle' || hidesCluster);
   const listedAt = isHidden ? (previous?.listedAt ?? 0) : Date.now();
@@ -107,6 +107,12 @@ export function confirm(cluster: ObservedCluster, observation: Observation): Obs
     return { ...truth, loss: loss && truth.loss, offsiteLoss: offsiteLoss && truth.offsiteLoss };
   });
   return { ...observation, applications };
+}
+
+/** These faults fail restore tests. A PVC is tested again after 4 h, and each follow-up tests one. */
+function getRetestMs({ profile, applications }: ObservedCluster, { layer, needsTest }: Fault): number {
+  if (!profile.policies.default.restoreTest || !(layer === 'key' || needsTest)) return 0;
+  return 4 * hour + applications.flatMap(({ pvcs }) => pvcs).length * 15 * minute;
 }
 
 /** A repair has had its effect when each policy has taken a good backup since. */

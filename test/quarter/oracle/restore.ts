@@ -5,6 +5,7 @@ import { hour } from '../clock.ts';
 import type { Application } from './model.ts';
 
 const snapshotDeadlineMs = 6 * hour;
+const testRestMs = 20 * hour;
 
 export interface RestoreResult {
   /** The start of the writes that it loses, in epoch milliseconds. */
@@ -19,7 +20,7 @@ export function restore(
   place: Place,
   buckets: readonly Bucket[],
   application: Application,
-  canStart = (data: Data) => !data.cannotStart,
+  canStart = (data: Data) => !data.cannotStart || !isTestDue(cloud, data),
 ): RestoreResult {
   const snapshots = [...cloud.snapshots.values()].filter((one) => isIn(one, place));
   const volumes = snapshots.flatMap((one) => createVolume(cloud, one, snapshots) ?? []);
@@ -35,6 +36,11 @@ export function restore(
     })),
   ];
   return parts.reduce((worst, part) => (part.losesFrom < worst.losesFrom ? part : worst));
+}
+
+/** A PVC is tested once a day. Until the next test, nothing can show that its data does not start. */
+function isTestDue({ passedTests }: Cloud, { writer, writtenUntil }: Data): boolean {
+  return writtenUntil >= (passedTests.get(writer) ?? 0) + testRestMs;
 }
 
 /** Null if EC2 cannot create a volume from the snapshot. An archived one takes up to 72 h to come back. */
