@@ -1,7 +1,11 @@
 import { ResumeProcessesCommand } from '@aws-sdk/client-auto-scaling';
+import { CreateTagsCommand, EC2Client } from '@aws-sdk/client-ec2';
 import type { V1Namespace, V1VolumeAttachment } from '@kubernetes/client-node';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
+import { homeRegion } from '../../sandbox/aws/account.ts';
+import { joinTag } from '../../sandbox/aws/join-tag.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { withAutoScaling } from '../../sandbox/faults/nodes/auto-scaling-client.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
@@ -151,6 +155,10 @@ const nodeDeleted: Situation = {
     const world = await nodeWorld(sandbox, access, name);
     const [instance = ''] = world.instances;
     const db = { namespace: name, name: 'db', node: world.nodeOf(instance) };
+    // A kubelet registers its Node only when it starts, but the sandbox would register it again at once.
+    const ec2 = new EC2Client({ endpoint: sandbox.awsEndpoint, region: homeRegion, credentials: sandboxCredentials });
+    await ec2.send(new CreateTagsCommand({ Resources: [instance], Tags: [{ Key: joinTag, Value: 'never' }] }));
+    ec2.destroy();
     await withAutoScaling(sandbox, (client) => client.send(new ResumeProcessesCommand({ AutoScalingGroupName: name })));
     await api.create<V1Namespace>(resources.namespaces, { metadata: { name } });
     await api.create(resources.statefulSets, statefulSetOn(db, true));
@@ -168,9 +176,13 @@ const nodeDeleted: Situation = {
           ...(pod?.spec?.nodeName === db.node ? [`the pod is still on ${db.node}`] : []),
         ];
       },
-      remove() {
+      async remove() {
         stopApproving();
-        return removeNamespace(access, name).finally(world.remove);
+        // After a cancel, Kubernetes would keep the VolumeAttachment of the deleted Node for six minutes.
+        const { items: attachments } = await api.list<V1VolumeAttachment>(resources.attachments);
+        for (const { metadata } of attachments.filter(({ spec }) => spec.nodeName === db.node))
+          await api.delete(resources.attachments, { name: metadata?.name ?? '' });
+        await removeNamespace(access, name).finally(world.remove);
       },
     };
   },
