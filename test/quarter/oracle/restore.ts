@@ -6,6 +6,8 @@ import type { Application } from './model.ts';
 
 const snapshotDeadlineMs = 6 * hour;
 const testRestMs = 20 * hour;
+/** Each follow-up tests one PVC, and a cluster has up to eight. */
+const testQueueMs = 3 * hour;
 
 export interface RestoreResult {
   /** The start of the writes that it loses, in epoch milliseconds. */
@@ -40,7 +42,7 @@ export function restore(
 
 /** A PVC is tested once a day. Until the next test, nothing can show that its data does not start. */
 function isTestDue({ passedTests }: Cloud, { writer, writtenUntil }: Data): boolean {
-  return writtenUntil >= (passedTests.get(writer) ?? 0) + testRestMs;
+  return writtenUntil >= (passedTests.get(writer) ?? 0) + testRestMs && Date.now() >= writtenUntil + testQueueMs;
 }
 
 /** Null if EC2 cannot create a volume from the snapshot. An archived one takes up to 72 h to come back. */
