@@ -183,10 +183,7 @@ it('doctor checks each cluster in its own account', async () => {
   expect(stdout).toMatch(new RegExp(`cluster prod: AWS account.*${accountId}`));
   expect(stdout).toMatch(new RegExp(`cluster dr: AWS account.*${secondAccountId}`));
   // A restored volume has the KMS key of the other account, which the role of dr may not describe.
-  const foreignKey = new RegExp(
-    `^warn +cluster dr: KMS keys of volumes:? +key arn:aws:kms:[^:]+:${accountId}:.*$`,
-    'gm',
-  );
+  const foreignKey = new RegExp(`^warn +cluster dr: KMS keys of volumes +key arn:aws:kms:[^:]+:${accountId}:.*$`, 'gm');
   expect(stdout.replace(foreignKey, '')).not.toMatch(
     /AccessDenied|UnauthorizedOperation|PermanentRedirect|Cannot choose/,
   );
